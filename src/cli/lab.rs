@@ -9,8 +9,9 @@ use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, UiText};
 use crate::search::background::IS_OPTIMIZED;
 use crate::session::{Session, incidents};
+use crate::storage::files;
+use crate::storage::journal::{self, Journal};
 use crate::storage::settings::Settings;
-use crate::storage::{files, journal};
 use crate::tui::app::State;
 use crate::tui::home::navigation;
 use crate::tui::lab::captions::Captions;
@@ -41,8 +42,14 @@ pub fn lab(
     catalog: &'static MessageCatalog,
 ) -> CommandResult {
     let mut captions = Captions::default();
-    let (mut session, notice) =
-        if arguments.last { journal::reopen(&settings)? } else { start_session(arguments, &mut captions)? };
+    let (mut session, journal, notice) = if arguments.last {
+        let run = journal::reopen_last(&settings)?;
+        (run.session, run.journal, run.warning)
+    } else {
+        let (session, notice) = start_session(arguments, &mut captions)?;
+        let journal = Journal::start(&settings, &session.script());
+        (session, journal, notice)
+    };
     script::start_twin(&mut session, arguments.run.twin.as_deref())?;
 
     // A trace is shown in detail, unless the user has chosen a level.
@@ -52,7 +59,7 @@ pub fn lab(
         state.language = state.language.with_detail(true);
     }
 
-    lab::update::open_session(&mut state, session, notice.map(Notice::Info));
+    lab::update::open_with_journal(&mut state, session, journal, notice.map(Notice::Info));
     if let Some(lab) = state.screens.lab_mut() {
         lab.explain_last_phase();
         lab.show_captions(captions);

@@ -53,6 +53,22 @@ impl Session {
         Ok(Some(MultiStepCommand { command: command.clone(), deadline, condition, events: 0 }))
     }
 
+    /// Like [`Session::read`], but interrupts a `step`, `run` or `settle` that has more than `max_events` events. Returns
+    /// true if the command is finished.
+    #[cfg(feature = "screen")]
+    pub(crate) fn read_within(
+        &mut self,
+        line: &str,
+        max_events: u64,
+        listener: Listener<'_>,
+    ) -> Result<bool, Stop> {
+        let Some(command) = self.parse(line)? else { return Ok(true) };
+        match self.start_multi_step(&command)? {
+            Some(mut running) => self.continue_multi_step(&mut running, max_events + 1, listener),
+            None => self.run(command, listener).map(|_| true),
+        }
+    }
+
     /// Produces up to `max_events` events. Returns true when the command is finished.
     pub fn continue_multi_step(
         &mut self,

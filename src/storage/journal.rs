@@ -1,10 +1,11 @@
 //! Records the lab's commands as they run, so that a lost connection loses nothing.
 //!
-//! Each lab session that changes something gets its own file, which stays locked while the lab is open. A new
-//! journal replaces the oldest unlocked file that this program can parse; any other file may come from a
-//! newer version. If a write fails, as on a full disk, the file keeps the commands that were
-//! written whole, and each later command tries to write the rest. If the file is deleted or replaced meanwhile, the
-//! whole run is written to a new one.
+//! Each lab session that changes something gets its own file, which stays locked while the lab is open. When no file
+//! is free, a new journal replaces a [copy](stored), or else the oldest journal. It replaces only an unlocked file that
+//! this program can parse; any other file may come from a newer version.
+//!
+//! If a write fails, as on a full disk, the file keeps the commands that were written whole, and each later command tries
+//! to write the rest. If the file is deleted or replaced meanwhile, the whole run is written to a new one.
 //!
 //! Looking around, such as watching the story of a bug, must not replace the user's run. Its commands are written only
 //! when a change follows them.
@@ -13,12 +14,14 @@ use super::files::{self, File, Kind, modified};
 use super::settings::Settings;
 use crate::model::{Diagnostic, UiText, text::normalize_text};
 use crate::session::Session;
-use crate::session::migrate::migrate;
+use crate::session::migrate::{migrate, names_format};
 use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
+use stored::{Standing, StoredJournal};
 
 #[cfg(feature = "screen")]
 pub(crate) mod earlier_runs;
+mod stored;
 
 /// The number of journals that are kept.
 const MAX_JOURNALS: usize = 20;
@@ -48,6 +51,20 @@ pub struct Journal {
     failure: Option<UiText>,
     /// Whether a write has failed and the user has not been warned yet.
     is_warning_due: bool,
+    /// The file from which the run was resumed, which this journal must not replace.
+    resumed_from: Option<PathBuf>,
+    /// The journal of the lab that the program keeps open beside this one.
+    other_open: Option<StoredJournal>,
+}
+
+/// A run that was restored from a journal.
+pub(crate) struct ReopenedRun {
+    pub session: Session,
+    /// Set if some commands could not be replayed, or if they depend on the release that wrote them.
+    pub warning: Option<UiText>,
+    /// The journal in which the run goes on.
+    #[cfg_attr(not(feature = "screen"), expect(dead_code))]
+    pub journal: Journal,
 }
 
 /// The journal of the most recently closed lab, if there is one.
@@ -80,8 +97,14 @@ pub fn resume(settings: &Settings) -> Result<Session, Diagnostic> {
 /// Like [`resume`], with a warning if some commands could not be replayed. An incomplete last line is
 /// ignored.
 pub fn reopen(settings: &Settings) -> Result<(Session, Option<UiText>), Diagnostic> {
+    reopen_last(settings).map(|run| (run.session, run.warning))
+}
+
+/// Like [`reopen`], for a lab that continues the run.
+pub(crate) fn reopen_last(settings: &Settings) -> Result<ReopenedRun, Diagnostic> {
     let path = last(settings).ok_or_else(|| Diagnostic::plain("error.no-last"))?;
-    replay(&read_commands(&path)?, &path)
+    let commands = read_commands(&path)?;
+    replay(&StoredJournal { path, commands }, settings)
 }
 
 /// The complete lines of a journal.
@@ -91,16 +114,34 @@ fn read_commands(path: &Path) -> Result<String, Diagnostic> {
     Ok(complete_lines(&text).unwrap_or_default().into())
 }
 
-/// Replays the commands of the journal at a path, with a warning if some could not be replayed.
-fn replay(commands: &str, path: &Path) -> Result<(Session, Option<UiText>), Diagnostic> {
+/// Replays a journal as far as its commands run.
+fn replay(stored: &StoredJournal, settings: &Settings) -> Result<ReopenedRun, Diagnostic> {
+    let StoredJournal { path, commands } = stored;
     let (script, migration_notice) = migrate(commands);
     let (session, stop) = Session::from_script(&script)?;
+
+    // The session's script would lack the commands that go back, and then the old journal would not become a copy.
+    let keeps_text = stop.is_none() && can_be_continued(commands);
+    let beginning = if keeps_text { format!("{commands}\n") } else { session.script() };
+    let mut journal = Journal::start(settings, &beginning);
+    journal.resumed_from = Some(path.clone());
 
     let warning = match stop {
         Some(_) => Some(UiText::plain("kept.lab-part").with("file", path.to_string_lossy().into_owned())),
         None => migration_notice,
     };
-    Ok((session, warning))
+    Ok(ReopenedRun { session, warning, journal })
+}
+
+/// Whether a new journal can begin with these commands. Their meaning must not depend on what follows them, and its file
+/// must be replaceable one day, which one with a user's comment is not. That check would read a trace a second time.
+fn can_be_continued(commands: &str) -> bool {
+    begins_with_format(commands) && (stored::reads_trace(commands) || Session::is_saved_run(commands))
+}
+
+/// Whether the first line names a format, so that the commands need no migration.
+fn begins_with_format(commands: &str) -> bool {
+    commands.lines().next().is_some_and(names_format)
 }
 
 /// The text before the last line break. A command after it was not written completely.
@@ -116,21 +157,6 @@ fn journal_paths(folder: &Path) -> Vec<PathBuf> {
         .collect();
     paths.sort_by_key(|path| modified(path));
     paths
-}
-
-/// Locks and empties the first journal file that no other lab is using, and that may be replaced.
-fn claim(folder: &Path) -> io::Result<(PathBuf, File)> {
-    files::make_folder(folder)?;
-
-    let mut cause = io::Error::from(ErrorKind::ResourceBusy);
-    for path in journal_paths(folder) {
-        match claim_file(&path) {
-            Ok(Some(file)) => return Ok((path, file)),
-            Ok(None) => {}
-            Err(error) => cause = error,
-        }
-    }
-    Err(cause)
 }
 
 /// Locks and empties a file, unless it is in use or must be kept.
@@ -175,7 +201,23 @@ impl Journal {
             written_bytes: 0,
             failure: None,
             is_warning_due: false,
+            resumed_from: None,
+            other_open: None,
         }
+    }
+
+    /// Notes the journal of another lab that stays open, so that its copies are recognized.
+    #[cfg(feature = "screen")]
+    pub(crate) fn open_beside(&mut self, other: &Journal) {
+        self.other_open = other.stored();
+    }
+
+    /// What its file holds, if it has one.
+    #[cfg(feature = "screen")]
+    fn stored(&self) -> Option<StoredJournal> {
+        let (path, _) = self.file.as_ref()?;
+        let commands = complete_lines(&self.script[..self.written_bytes])?;
+        Some(StoredJournal { path: path.clone(), commands: commands.into() })
     }
 
     /// Whether the journal has recorded a change or has no folder to write to.
@@ -197,10 +239,12 @@ impl Journal {
     /// Replaces the journal by one that begins with this script. As at the start, it is written at the first change.
     #[cfg(feature = "screen")]
     pub(crate) fn start_again(&mut self, script: &str) {
-        let folder = self.folder.clone();
-        *self = Journal::default();
-        self.folder = folder;
-        self.script = script.into();
+        let mut next = Journal::default();
+        next.folder = self.folder.clone();
+        next.script = script.into();
+        next.resumed_from = self.resumed_from.take();
+        next.other_open = self.other_open.take();
+        *self = next;
     }
 
     /// Whether a command has changed the run, other than by looking around.
@@ -275,10 +319,44 @@ impl Journal {
         files::stamp(path).is_none_or(|(_, length)| length != self.written_bytes as u64)
     }
 
+    /// Locks and empties the first journal file that no other lab is using, and that may be replaced.
+    fn claim(&self, folder: &Path) -> io::Result<(PathBuf, File)> {
+        files::make_folder(folder)?;
+
+        let mut cause = io::Error::from(ErrorKind::ResourceBusy);
+        for path in self.paths_to_claim(folder) {
+            match claim_file(&path) {
+                Ok(Some(file)) => return Ok((path, file)),
+                Ok(None) => {}
+                Err(error) => cause = error,
+            }
+        }
+        Err(cause)
+    }
+
+    /// The paths that this journal may take: free ones, then copies, then the others, and of each kind the oldest first.
+    fn paths_to_claim(&self, folder: &Path) -> impl Iterator<Item = PathBuf> {
+        let mut paths = journal_paths(folder);
+        paths.retain(|path| Some(path) != self.resumed_from.as_ref());
+        let (mut taken, free): (Vec<_>, Vec<_>) = paths.into_iter().partition(|path| files::is_taken(path));
+
+        // This reads all journals, so it waits until no free path has worked.
+        let sort_taken = move || {
+            let journals = stored::read_all(folder, self.other_open.as_ref());
+            let standing_of = |path: &PathBuf| -> Option<Standing> {
+                journals.iter().find(|(journal, _)| journal.path == *path).map(|(_, standing)| *standing)
+            };
+            // A file without a standing comes first: it has no command, or `claim_file` refuses it.
+            taken.sort_by_key(standing_of);
+            taken
+        };
+        free.into_iter().chain(std::iter::once_with(sort_taken).flatten())
+    }
+
     fn write_rest(&mut self, folder: &Path) -> io::Result<()> {
         let (_, file) = match &mut self.file {
             Some(open) => open,
-            None => self.file.insert(claim(folder)?),
+            None => self.file.insert(self.claim(folder)?),
         };
 
         let Err(error) = file.write_all(&self.script.as_bytes()[self.written_bytes..self.due_bytes]) else {

@@ -10,13 +10,14 @@ use crate::lesson::article::{Statement, StatementVerdict, statements};
 use crate::lesson::course::{self, Next};
 use crate::lesson::library::{LessonCard, library};
 use crate::lesson::tracks::{self, TrackStep};
+use crate::model::UiText;
 use crate::practice::{MasteryByRule, Rule, all_rules, rules};
 use crate::progress::course::CourseProgress;
 use crate::progress::record::Progress;
 use crate::progress::score::Scores;
 use crate::progress::status::{LessonStatus, QuestionId};
 use crate::session::situations::Situation;
-use crate::storage::journal::earlier_runs::EarlierRun;
+use crate::storage::journal::earlier_runs::{EarlierRun, LastRun};
 use crate::tradeoffs::{Question, questions};
 use crate::tui::list::{step_clamped, step_into};
 use crate::tui::theme::ThemeName;
@@ -155,10 +156,12 @@ pub struct Home {
     pub rules_of: Option<&'static str>,
     /// Whether there is a lab to resume.
     pub has_previous_lab: bool,
+    /// What is known of that lab if only its journal has it.
+    last_run: Option<LastRun>,
     /// The item that has opened that lab. The item that resumes it stands directly below.
     lab_opener: Option<LabOpener>,
     /// The runs that the journals kept when [`EARLIER_RUNS`] was last shown.
-    earlier_runs: Vec<EarlierRun>,
+    earlier_runs: Vec<RunRow>,
     /// The places from which this list was reached, the latest last. `esc` returns to that one.
     earlier_places: Vec<place::Place>,
     /// The title of the last lesson that came from a link or a dropped file.
@@ -185,6 +188,22 @@ pub struct Home {
     pub playback: Option<Playback>,
     /// How often the animation still repeats.
     pub repeats_left: usize,
+}
+
+/// A run in the list [`EARLIER_RUNS`].
+#[derive(Debug)]
+struct RunRow {
+    run: EarlierRun,
+    /// `None` if only a long replay would tell.
+    header: Option<RunHeader>,
+}
+
+/// What the lab's header says when a run opens.
+#[derive(Clone, Debug)]
+struct RunHeader {
+    protocol: &'static str,
+    step: u64,
+    summary: Vec<UiText>,
 }
 
 /// An item that opens a lab.

@@ -1,22 +1,26 @@
-//! Lists the runs that the journals keep, without replaying them.
+//! Lists the runs that the journals keep, and tells what can be said of them without a long replay.
 //!
-//! A run that is resumed and continued gets a new journal, which begins with the commands of the old one. So a journal
-//! that is the beginning of a newer one is left out. So is one that another program still writes to.
+//! The list leaves out a [copy](super::stored) whose run a newer journal continues, and a journal that another program
+//! still writes to.
 
-use super::{Journal, complete_lines, has_command, newest_first, read_commands, replay};
+use super::stored::{self, Standing, StoredJournal};
+use super::{Journal, ReopenedRun, begins_with_format, last, read_commands, replay};
 use crate::catalog;
-use crate::model::{Diagnostic, UiText};
+use crate::model::Diagnostic;
 use crate::session::Session;
 use crate::sim::parse::{is_blank, parse_cluster};
 use crate::storage::files;
 use crate::storage::settings::Settings;
-use std::path::PathBuf;
 use std::time::Duration;
+
+/// The most steps that are replayed to describe a run.
+const MAX_SHORT_STEPS: u64 = 1000;
+/// The most commands of such a run. A step has one for its event and one for its time, and others go back.
+const MAX_SHORT_COMMANDS: usize = 3000;
 
 /// A journal as it was when it was listed.
 #[derive(Debug)]
 pub(crate) struct EarlierRun {
-    pub path: PathBuf,
     /// The name of the protocol with which it begins.
     pub protocol: &'static str,
     /// The time since its last command; `None` where there is no clock.
@@ -25,42 +29,82 @@ pub(crate) struct EarlierRun {
     /// Whether it is the journal that this program still has open.
     pub is_open: bool,
     /// Another program may reuse the file before the run is opened.
-    commands: String,
+    journal: StoredJournal,
+}
+
+/// What is known of the most recently closed lab without a replay.
+#[derive(Debug)]
+pub(crate) struct LastRun {
+    /// The name of its protocol, unless it has runs of several.
+    pub protocol: Option<&'static str>,
+    pub age: Option<Duration>,
 }
 
 impl EarlierRun {
-    /// Restores the run, with a warning if some commands could not be replayed.
-    pub fn replay(&self) -> Result<(Session, Option<UiText>), Diagnostic> {
-        replay(&self.commands, &self.path)
+    /// Restores the run as far as its commands can be replayed.
+    pub fn replay(&self, settings: &Settings) -> Result<ReopenedRun, Diagnostic> {
+        replay(&self.journal, settings)
     }
 
-    fn begins_with(&self, commands: &str) -> bool {
-        self.commands.strip_prefix(commands).is_some_and(|rest| rest.is_empty() || rest.starts_with('\n'))
+    /// Whether both are replayed from the same commands.
+    pub fn has_commands_of(&self, other: &EarlierRun) -> bool {
+        self.journal.commands == other.journal.commands
+    }
+
+    /// The run as it would open, if that takes only a limited number of steps. A migration has no such limit.
+    pub fn replay_if_short(&self) -> Option<Session> {
+        let commands = &self.journal.commands;
+        let is_long = self.command_count > MAX_SHORT_COMMANDS;
+        if is_long || !begins_with_format(commands) || stored::reads_trace(commands) {
+            return None;
+        }
+
+        let mut lines = commands.lines();
+        let (mut session, _) = Session::from_script(lines.next()?).ok()?;
+        let mut steps = 0;
+        for line in lines {
+            let steps_left = MAX_SHORT_STEPS - steps;
+            match session.read_within(line, steps_left, &mut |_| steps += 1) {
+                Ok(true) if steps <= MAX_SHORT_STEPS => {}
+                Ok(_) => return None,
+                Err(_) => break,
+            }
+        }
+        Some(session)
     }
 }
 
 /// The kept runs, the newest first. `own` is the journal that this program has open, if any.
 pub(crate) fn list(settings: &Settings, own: Option<&Journal>) -> Vec<EarlierRun> {
-    let mut runs: Vec<EarlierRun> = Vec::new();
-    for path in settings.folder().into_iter().flat_map(newest_first) {
-        let open = own.filter(|journal| journal.file.as_ref().is_some_and(|(own_path, _)| *own_path == path));
-        let commands = match open {
-            // Windows does not let a locked file be read.
-            Some(journal) => complete_lines(&journal.script[..journal.written_bytes]).map(String::from),
-            None if has_command(&path) && files::is_unlocked(&path) => read_commands(&path).ok(),
-            None => None,
-        };
-        let Some(commands) = commands else { continue };
-        let Some(protocol) = first_protocol(&commands) else { continue };
-        if runs.iter().any(|newer| newer.begins_with(&commands)) {
+    let Some(folder) = settings.folder() else { return Vec::new() };
+    let open = own.and_then(Journal::stored);
+
+    let mut runs = Vec::new();
+    for (journal, standing) in stored::read_all(folder, open.as_ref()) {
+        if standing == Standing::Continued {
             continue;
         }
+        let Some(protocol) = first_protocol(&journal.commands) else { continue };
 
-        let command_count = commands.lines().filter(|line| !is_blank(line)).count();
-        let age = files::age(&path);
-        runs.push(EarlierRun { path, protocol, age, command_count, is_open: open.is_some(), commands });
+        let command_count = journal.commands.lines().filter(|line| !is_blank(line)).count();
+        let age = files::age(&journal.path);
+        let is_open = open.as_ref().is_some_and(|open| open.path == journal.path);
+        runs.push(EarlierRun { protocol, age, command_count, is_open, journal });
     }
     runs
+}
+
+/// The run that [`reopen`](super::reopen) would restore, if there is one.
+pub(crate) fn last_run(settings: &Settings) -> Option<LastRun> {
+    let path = last(settings)?;
+    let age = files::age(&path);
+    let commands = read_commands(&path).unwrap_or_default();
+
+    let protocol = match (StoredJournal { path, commands }).protocols()[..] {
+        [only] => Some(only.name),
+        _ => None,
+    };
+    Some(LastRun { protocol, age })
 }
 
 /// The protocol of the first run, or `None` if this version cannot begin it. A cluster that was replaced before anything

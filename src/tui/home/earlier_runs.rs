@@ -1,35 +1,107 @@
-//! The section that lists the lab's earlier runs.
+//! The section that lists the lab's earlier runs, and the label of the item that resumes the last one.
 
-use super::HomeItem;
+use super::{HomeItem, RunHeader, RunRow};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
-use crate::storage::journal::earlier_runs::{self, EarlierRun};
+use crate::model::text::join;
+use crate::storage::journal::Journal;
+use crate::storage::journal::earlier_runs::{self, EarlierRun, LastRun};
 use crate::tui::app::State;
+use crate::tui::lab::Lab;
 use std::time::Duration;
 
 /// The units of an age, from the largest: their seconds, and the catalog keys of their texts.
 const AGE_UNITS: [(u64, &str); 3] =
     [(24 * 60 * 60, "home.runs-days"), (60 * 60, "home.runs-hours"), (60, "home.runs-minutes")];
 
+impl RunHeader {
+    fn of(lab: &Lab) -> RunHeader {
+        // Outside its lab, the nodes of a trace do not have their own names.
+        let summary = if lab.session.own_names().is_some() { Vec::new() } else { lab.summary(0) };
+        RunHeader { protocol: lab.facts.profile.name, step: lab.facts.step, summary }
+    }
+}
+
+impl RunRow {
+    /// Such as "Raft, step 9, 2 hours ago".
+    pub fn title(&self, catalog: &MessageCatalog) -> String {
+        let subject = match &self.header {
+            Some(header) => position(header.protocol, header.step, catalog),
+            None => protocol_title(self.run.protocol, catalog),
+        };
+        with_age(subject, self.run.age, catalog)
+    }
+
+    /// The summary of the run, or else the number of its commands.
+    pub fn detail(&self, state: &State) -> String {
+        let catalog = state.catalog();
+        let Some(header) = &self.header else {
+            return catalog.fill("home.runs-commands", &[("count", self.run.command_count.into())]);
+        };
+
+        let facts = header.summary.iter().map(|fact| catalog.format(fact));
+        join(facts, &format!(" {} ", state.theme.glyphs.dot))
+    }
+}
+
 /// Reads the journals again.
 pub(super) fn refresh(state: &mut State) {
     let own = state.previous_lab.as_ref().map(|lab| &lab.commands.journal);
-    state.home.earlier_runs = earlier_runs::list(&state.settings, own);
+    let runs = earlier_runs::list(&state.settings, own);
+
+    let rows = runs.into_iter().map(|run| RunRow { header: header_of(&run, state), run });
+    state.home.earlier_runs = rows.collect();
+}
+
+/// The header of a run. Only a journal that was not in the list before is replayed.
+fn header_of(run: &EarlierRun, state: &State) -> Option<RunHeader> {
+    if run.is_open {
+        return state.previous_lab.as_deref().map(RunHeader::of);
+    }
+
+    let mut replayed_rows = state.home.earlier_runs.iter().filter(|row| !row.run.is_open);
+    match replayed_rows.find(|row| row.run.has_commands_of(run)) {
+        Some(row) => row.header.clone(),
+        None => Some(RunHeader::of(&Lab::new(run.replay_if_short()?, Journal::default()))),
+    }
 }
 
 /// Selects the run that was just left, if the user has continued it. That has moved it to the top.
 pub(super) fn follow_continued_run(state: &mut State) {
-    if let Some(index) = state.home.earlier_runs.iter().position(|run| run.is_open) {
+    if let Some(index) = state.home.earlier_runs.iter().position(|row| row.run.is_open) {
         state.home.select(|item| matches!(item, HomeItem::EarlierRun(listed) if *listed == index));
     }
 }
 
-/// The protocol of a run, and its age if that is known.
-pub(super) fn title(run: &EarlierRun, catalog: &MessageCatalog) -> String {
-    let protocol = catalog.get(&format!("protocol.{}", run.protocol)).to_string();
-    let Some(age) = run.age else { return protocol };
+/// The label of the item that resumes the last run. One from an earlier start of the program is not replayed for it.
+pub(super) fn resume_detail(state: &State) -> String {
+    let catalog = state.catalog();
+    if let Some(lab) = &state.previous_lab {
+        return position(lab.facts.profile.name, lab.facts.step, catalog);
+    }
+
+    let Some(LastRun { protocol, age }) = state.home.last_run else { return String::new() };
+    match protocol {
+        Some(protocol) => with_age(protocol_title(protocol, catalog), age, catalog),
+        None => age.map(|age| catalog.format(&age_text(age))).unwrap_or_default(),
+    }
+}
+
+fn protocol_title(protocol: &str, catalog: &MessageCatalog) -> String {
+    catalog.get(&format!("protocol.{protocol}")).to_string()
+}
+
+/// Such as "Raft, step 9".
+fn position(protocol: &str, step: u64, catalog: &MessageCatalog) -> String {
+    let protocol = protocol_title(protocol, catalog);
+    catalog.fill("home.kept-at", &[("protocol", protocol.into()), ("step", step.into())])
+}
+
+/// Adds the age of a run, if that is known.
+fn with_age(subject: String, age: Option<Duration>, catalog: &MessageCatalog) -> String {
+    let Some(age) = age else { return subject };
     let age = catalog.format(&age_text(age));
-    catalog.fill("home.runs-entry", &[("protocol", protocol.into()), ("age", age.into())])
+    catalog.fill("home.runs-entry", &[("protocol", subject.into()), ("age", age.into())])
 }
 
 /// An age in the largest unit of which it has a whole one.

@@ -69,11 +69,12 @@ pub fn path(state: &State) -> Option<String> {
 fn line(item: HomeItem, state: &State) -> HomeLine {
     let catalog = state.catalog();
     match item {
-        HomeItem::PreviousLab => resume_line(state),
+        HomeItem::PreviousLab => {
+            catalog_line("home.kept", "home.about-kept", state).detail(earlier_runs::resume_detail(state))
+        }
         HomeItem::EarlierRun(index) => {
-            let run = &state.home.earlier_runs[index];
-            let commands = count_text("home.runs-commands", run.command_count, state);
-            HomeLine::new(earlier_runs::title(run, catalog)).detail(commands)
+            let row = &state.home.earlier_runs[index];
+            HomeLine::new(row.title(catalog)).detail(row.detail(state))
         }
         HomeItem::OwnLesson => own_lesson_line(state),
         HomeItem::Theme(theme) => {
@@ -219,18 +220,6 @@ fn section_line(section: &'static str, state: &State) -> HomeLine {
 fn catalog_line(title_key: &str, about_key: &str, state: &State) -> HomeLine {
     let catalog = state.catalog();
     HomeLine::new(catalog.get(title_key)).about(catalog.get(about_key))
-}
-
-/// The item that returns to the previous run of the lab.
-fn resume_line(state: &State) -> HomeLine {
-    let catalog = state.catalog();
-    let line = catalog_line("home.kept", "home.about-kept", state);
-    // A run from an earlier start of the program is not read until it is opened.
-    let Some(lab) = &state.previous_lab else { return line };
-
-    let protocol = catalog.get(&format!("protocol.{}", lab.facts.profile.name)).to_string();
-    let values = [("protocol", protocol.into()), ("step", lab.facts.step.into())];
-    line.detail(catalog.fill("home.kept-at", &values))
 }
 
 fn lesson_line(text: String, card: &LessonCard, state: &State) -> HomeLine {

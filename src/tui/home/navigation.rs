@@ -1,7 +1,7 @@
 //! Returns to the home screen from the others, at the [place](super::place) from which they were opened.
 
 use super::{EARLIER_RUNS, Home, HomeItem, LabOpener, PRACTICE, TRADEOFFS, earlier_runs};
-use crate::storage::journal;
+use crate::storage::journal::earlier_runs::last_run;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, own_lesson, store};
 use crate::tui::lab::Lab;
@@ -134,6 +134,7 @@ fn return_home(state: &mut State) {
     let was_shown = !earlier.statuses.is_empty();
     if was_shown {
         if earlier.has_place_in(EARLIER_RUNS) {
+            state.home.earlier_runs = std::mem::take(&mut earlier.earlier_runs);
             earlier_runs::refresh(state);
         }
         state.home.scored_part = earlier.scored_part;
@@ -146,11 +147,13 @@ fn return_home(state: &mut State) {
 fn rebuild_home(state: &mut State) -> Home {
     state.paused_lesson = None;
     let earlier = std::mem::take(&mut state.home);
-    let has_previous_lab = state.previous_lab.is_some() || journal::last(&state.settings).is_some();
+    let last_run = if state.previous_lab.is_none() { last_run(&state.settings) } else { None };
+    let has_previous_lab = state.previous_lab.is_some() || last_run.is_some();
     let own_lesson = own_lesson::stored_title(state);
     let today = state.today;
     state.home = Home {
         has_previous_lab,
+        last_run,
         lab_opener: earlier.lab_opener,
         own_lesson,
         fact_check: earlier.fact_check.clone(),

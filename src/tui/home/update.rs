@@ -15,9 +15,9 @@ use crate::tui::action::{Action, UiCommand};
 use crate::tui::app::preferences::set_theme;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{Flow, State, own_lesson};
+use crate::tui::lab::Lab;
 use crate::tui::lab::captions::Captions;
 use crate::tui::lab::mode::Mode;
-use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::update::FRAME;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::widgets::playback::Playback;
@@ -232,12 +232,12 @@ fn open(state: &mut State, item: HomeItem) {
 
 /// Opens the earlier run with this index in the lab. The one that was left last is still in memory.
 fn open_earlier_run(state: &mut State, index: usize) {
-    let run = &state.home.earlier_runs[index];
+    let run = &state.home.earlier_runs[index].run;
     if run.is_open {
         return lab::update::resume(state);
     }
-    match run.replay() {
-        Ok((session, warning)) => lab::update::open_session(state, session, warning.map(Notice::Info)),
+    match run.replay(&state.settings) {
+        Ok(run) => lab::update::continue_run(state, run),
         Err(error) => state.notice = Some(error.what),
     }
 }

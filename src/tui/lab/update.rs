@@ -24,7 +24,7 @@ use crate::model::{Diagnostic, MessageId, UiText};
 use crate::session::Session;
 use crate::sim::script::resolve::on_message;
 use crate::sim::script::{ScriptCommand, Verb};
-use crate::storage::journal::{self, Journal};
+use crate::storage::journal::{self, Journal, ReopenedRun};
 use crate::tui::action::{Action, FormChoice, LinkChoice, MenuKind, UiCommand};
 use crate::tui::app::screens::{Screen, Screens};
 use crate::tui::app::{Flow, State};
@@ -494,6 +494,24 @@ pub fn open_with_prompt(state: &mut State) {
 /// Opens a lab whose commands are journaled, with an optional notice.
 pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>) {
     let journal = Journal::start(&state.settings, &session.script());
+    open_with_journal(state, session, journal, notice);
+}
+
+/// Opens a lab with a run that was restored from a journal.
+pub(crate) fn continue_run(state: &mut State, run: ReopenedRun) {
+    open_with_journal(state, run.session, run.journal, run.warning.map(Notice::Info));
+}
+
+pub(crate) fn open_with_journal(
+    state: &mut State,
+    session: Session,
+    mut journal: Journal,
+    notice: Option<Notice>,
+) {
+    if let Some(previous_lab) = &state.previous_lab {
+        journal.open_beside(&previous_lab.commands.journal);
+    }
+
     let lab = Lab::new(session, journal);
     state.screens.open(Screen::Lab(Box::new(Lab { notice, is_stock: !lab.has_run(), ..lab })));
     restore_views(state);
@@ -504,8 +522,8 @@ pub fn resume(state: &mut State) {
     if let Some(lab) = state.previous_lab.take() {
         return state.screens.open(Screen::Lab(lab));
     }
-    match journal::reopen(&state.settings) {
-        Ok((session, text)) => open_session(state, session, text.map(Notice::Info)),
+    match journal::reopen_last(&state.settings) {
+        Ok(run) => continue_run(state, run),
         Err(error) => state.notice = Some(error.what),
     }
 }

@@ -1,5 +1,7 @@
 //! The home screen's list of the runs that the journals keep.
 
+mod reuse;
+
 use super::home::open;
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::{App, NARROW, WIDE, lab, new_state, screen};
@@ -34,11 +36,20 @@ fn play(app: &mut App, protocol: &str, keys: &str) -> String {
     script
 }
 
-/// Makes a file older, so that the order does not depend on how finely the file system tells time.
+/// Makes a file older, so that the order does not depend on how finely the file system tells time. The file must be
+/// closed, because Windows sets its time again when it closes a file that was written to.
 fn backdate(path: &Path, seconds: u64) {
     let file = File::options().write(true).open(path).unwrap();
     let written = file.metadata().unwrap().modified().unwrap();
     file.set_modified(written - Duration::from_secs(seconds)).unwrap();
+}
+
+/// Writes files with these names and texts, each an hour older than the one before.
+fn write_journals(folder: &Path, journals: &[(&str, &str)]) {
+    for (hours, (name, text)) in (1..).zip(journals) {
+        std::fs::write(folder.join(name), text).unwrap();
+        backdate(&folder.join(name), hours * HOUR);
+    }
 }
 
 /// Opens the list, and returns the titles of its rows.
@@ -61,14 +72,14 @@ fn a_run_that_another_has_displaced_can_be_reopened() {
     assert!(!screen(&mut app, NARROW).contains("select"));
 
     let raft = play(&mut app, "raft", "→*3");
-    backdate(&folder.path().join("lab-1.synod"), 2 * HOUR);
     let paxos = play(&mut app, "paxos", "→");
+    backdate(&folder.path().join("lab-1.synod"), 2 * HOUR);
     for size in [NARROW, WIDE] {
         assert_says(&mut app, size, ["Earlier runs are", "“课程及更多”"]);
     }
 
-    assert_eq!(list(&mut app), ["Paxos, just now", "Raft, 2 hours ago"]);
-    assert_says(&mut app, NARROW, ["2 commands", "Raft，2 小时前"]);
+    assert_eq!(list(&mut app), ["Paxos, step 1, just now", "Raft, step 9, 2 hours ago"]);
+    assert_says(&mut app, NARROW, ["leader n1", "Raft，第 9 步，2 小时前"]);
     for (keys, script) in
         [("home enter", &paxos), ("end enter", &raft), ("enter", &raft), ("↑ enter", &paxos)]
     {
@@ -88,14 +99,17 @@ fn a_run_that_is_continued_is_listed_once() {
     let folder = tempfile::tempdir().unwrap();
     let mut app = start(folder.path());
     play(&mut app, "raft", "→*3 k");
-    backdate(&folder.path().join("lab-1.synod"), 49 * HOUR);
     play(&mut app, "paxos", "→");
+    drop(app);
+    backdate(&folder.path().join("lab-1.synod"), 49 * HOUR);
     backdate(&folder.path().join("lab-2.synod"), 90);
-    assert_eq!(list(&mut app), ["Paxos, 1 minute ago", "Raft, 2 days ago"]);
+
+    let mut app = start(folder.path());
+    assert_eq!(list(&mut app), ["Paxos, step 1, 1 minute ago", "Raft, step 10, 2 days ago"]);
 
     press_without_frames(&mut app, "end enter r esc");
-    assert_eq!(screen_reader_lines(&app)[1], "Raft, just now");
-    assert_eq!(list(&mut app), ["Raft, just now", "Paxos, 1 minute ago"]);
+    assert_eq!(screen_reader_lines(&app)[1], "Raft, step 11, just now");
+    assert_eq!(list(&mut app), ["Raft, step 11, just now", "Paxos, step 1, 1 minute ago"]);
 }
 
 #[test]
@@ -107,11 +121,11 @@ fn a_run_that_another_program_has_open_is_left_out() {
     let mut app = start(folder.path());
     assert!(list(&mut app).is_empty());
     drop(other);
-    assert_eq!(list(&mut app), ["Raft, just now"]);
+    assert_eq!(list(&mut app), ["Raft, step 1, just now"]);
 }
 
 #[test]
-fn a_journal_is_replayed_only_when_it_is_opened() {
+fn a_damaged_journal_is_listed_and_opened_as_far_as_it_runs() {
     let folder = tempfile::tempdir().unwrap();
     let journals = [
         ("lab-1.synod", "cluster raft format=5\ncluster paxos format=5\ncrash n1\nfly n2\ncrash"),
@@ -119,16 +133,51 @@ fn a_journal_is_replayed_only_when_it_is_opened() {
         ("lab-3.synod", "clus"),
         ("last-lab.synod", "cluster raft nodes=3\ncrash n1\n"),
     ];
-    for (hours, (name, text)) in (1..).zip(journals) {
-        std::fs::write(folder.path().join(name), text).unwrap();
-        backdate(&folder.path().join(name), hours * HOUR);
-    }
+    write_journals(folder.path(), &journals);
 
     let mut app = start(folder.path());
-    assert_eq!(list(&mut app), ["Paxos, 1 hour ago", "Raft, 4 hours ago"]);
-    assert_says(&mut app, NARROW, ["4 commands", "4 条命令"]);
+    assert_eq!(list(&mut app), ["Paxos, step 1, 1 hour ago", "Raft, 4 hours ago"]);
+    assert_says(&mut app, NARROW, ["2 commands", "2 条命令"]);
 
     press_without_frames(&mut app, "home enter");
     assert_eq!(lab(&app).facts.step, 1);
     assert!(lab(&app).notice.is_some());
+}
+
+#[test]
+fn a_long_run_or_a_trace_is_not_replayed_for_its_row() {
+    let folder = tempfile::tempdir().unwrap();
+    let many_commands = format!("cluster raft format=5\n{}", "goto 0\n".repeat(3000));
+    let journals = [
+        ("lab-1.synod", "cluster paxos format=5\ncrash n1\ncluster raft\nstep 3\n"),
+        ("lab-2.synod", "cluster raft format=5\nrun 999999999ms\n"),
+        ("lab-3.synod", "cluster raft format=5\ncrash n1\ncluster raft trace=missing.jsonl\n"),
+        ("lab-4.synod", &many_commands),
+    ];
+    write_journals(folder.path(), &journals);
+
+    let mut app = start(folder.path());
+    let rows = ["Raft, step 3, 1 hour ago", "Raft, 2 hours ago", "Raft, 3 hours ago", "Raft, 4 hours ago"];
+    assert_eq!(list(&mut app), rows);
+}
+
+#[test]
+fn after_a_restart_the_last_run_has_its_age_and_its_only_protocol() {
+    for (journal, labels) in [
+        (
+            "cluster raft format=5\ncrash n1\ncluster nodes=5\ncrash n2\n",
+            ["Raft, 1 hour ago", "Raft，1 小时前"],
+        ),
+        ("cluster raft format=5\ncrash n1\ncluster paxos\ncrash n2\n", ["  1 hour ago", "  1 小时前"]),
+    ] {
+        let folder = tempfile::tempdir().unwrap();
+        write_journals(folder.path(), &[("lab-1.synod", journal)]);
+        let mut app = start(folder.path());
+
+        for (language, label) in [Language::En, Language::Zh].into_iter().zip(labels) {
+            app.language = language;
+            let shown = screen(&mut app, NARROW);
+            assert!(shown.contains(label), "{shown}");
+        }
+    }
 }
