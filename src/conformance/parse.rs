@@ -29,5 +29,6 @@ mod runs;
 pub(crate) mod spellings;
 mod states;
 mod steps;
+pub(crate) mod stretches;
 pub(crate) mod timestamps;
 mod values;

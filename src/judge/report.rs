@@ -10,8 +10,10 @@
 
 use super::input::TraceNote;
 use super::problems::{Problem, Severity, WrongSteps};
+use super::verdict::reading::AssumedOrder;
 use super::verdict::{Judgement, VerdictKind};
 use crate::catalog::{Finding, IrregularStep};
+use crate::conformance::Location;
 use crate::conformance::spec::Risk;
 use crate::i18n::MessageCatalog;
 use crate::model::{AnyEnvelope, Datum, Event, Reason, Violation};
@@ -82,7 +84,20 @@ impl Judgement {
         for TraceNote { file, line, trouble, .. } in &self.notes {
             lines.push(format!("{file}:{line}: {}", describe::diagnostic(trouble, catalog)));
         }
+        lines.extend(self.describe_assumed_order(catalog));
         lines
+    }
+
+    /// Names two lines of a node whose order the verdict may rest on.
+    pub fn describe_assumed_order(&self, catalog: &MessageCatalog) -> Option<String> {
+        let AssumedOrder { node, earlier, later } = self.assumed_order.as_ref()?;
+        let place =
+            |location: &Location| format!("{}:{}", self.recording.file_name(*location), location.line);
+
+        let name = self.recording.names[node.index()].clone();
+        let text =
+            catalog.fill("judge.assumed-order", &[("node", name.into()), ("place", place(earlier).into())]);
+        Some(format!("{}: {text}", place(later)))
     }
 
     /// The location of a step, as `file:line`.

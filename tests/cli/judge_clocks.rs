@@ -1,4 +1,4 @@
-//! What must not matter to `synod judge`: the order of a trace's files, the time of day at which a run began, and how
+//! What must not matter to `synod judge`: the order of the nodes' files, the time of day at which a run began, and how
 //! much of the time its clock shows.
 
 use crate::commands::Place;

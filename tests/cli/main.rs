@@ -31,6 +31,7 @@ mod judge_findings;
 mod judge_input;
 mod judge_logs;
 mod judge_missing_lines;
+mod judge_order;
 mod learn;
 mod lessons_by_keys;
 mod linearizable;

@@ -243,6 +243,7 @@ impl TraceReader {
             self.start_time.get_or_insert(time);
         }
         self.has_split_seconds |= time % 1000.0 != 0.0;
+        self.has_undated_time |= timestamp.period_ms.is_some();
 
         let previous = self.last_times.insert(file, time);
         if previous.is_some_and(|previous| time < previous) {

@@ -114,6 +114,7 @@ impl TraceReader {
 
         if let Some(reported) = reported {
             self.add_state_to_last_step(node, reported);
+            self.add_to_stretches(node, line.location);
         }
         self.add_last_step_to_evidence(node);
         Ok(())

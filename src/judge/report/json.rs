@@ -7,7 +7,7 @@
 //! | `broken` | The violated guarantees, such as Election Safety |
 //! | `found` | The findings that no single step shows, such as a stuck node |
 //! | `missing` | The inconclusive steps, which a line that is missing from the trace could explain |
-//! | `notes` | The lines that were skipped or not understood |
+//! | `notes` | The lines that were skipped or not understood, and an assumed order of lines |
 //!
 //! Each item but a note has its `file` and `line`, and its description in `says`.
 
