@@ -26,6 +26,7 @@ mod name_value;
 mod outcome;
 mod overrides;
 mod placeholders;
+mod precision;
 mod questions;
 mod record;
 mod rows;
@@ -47,7 +48,7 @@ pub(crate) use error::ParseError;
 use input::Problem;
 
 pub(crate) use columns::Column;
-pub(crate) use history::{Doubt, History, MAX_OPERATIONS, ReadingNotes, Status};
+pub(crate) use history::{Doubt, History, MAX_OPERATIONS, ReadingNotes, Rounding, Status};
 pub(crate) use outcome::Outcome;
 pub(crate) use overrides::{Override, Overrides};
 pub(crate) use placeholders::resolve_placeholders;

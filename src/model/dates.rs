@@ -27,6 +27,8 @@ pub(crate) enum Clock {
 pub(crate) struct WallTime {
     /// Since 1970. A leap second repeats the second before it.
     pub nanoseconds: i64,
+    /// The value of the last digit that is written, in nanoseconds.
+    pub last_digit: u64,
     pub is_leap: bool,
     /// Whether a 12-hour clock could show it: its hour is from 1 to 12, and it has neither a `T` nor a zone.
     pub fits_twelve_hours: bool,
@@ -47,6 +49,7 @@ impl WallTime {
 pub(crate) fn read(word: &str) -> Option<WallTime> {
     let (date, rest) = word.split_once(['T', 't', ' ']).unwrap_or(("", word));
     let (time, zone) = rest.split_at(rest.find(['Z', 'z', '+', '-', ' ', '[']).unwrap_or(rest.len()));
+    let decimals = time.split_once(['.', ',']).map_or(0, |(_, fraction)| fraction.len());
     let (time, fraction) = time.split_once(['.', ',']).unwrap_or((time, "0"));
     if fraction.is_empty()
         || !fraction.bytes().all(|byte| byte.is_ascii_digit())
@@ -62,7 +65,7 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
 
     // A fraction belongs to the last unit that is written.
     let digits = time.replace(':', "");
-    let unit_seconds = match digits.len() {
+    let unit_seconds: i64 = match digits.len() {
         2 => 3600,
         4 => 60,
         _ => 1,
@@ -80,6 +83,7 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
     let seconds = local - offset.unwrap_or(0);
     Some(WallTime {
         nanoseconds: seconds.checked_mul(1_000_000_000)?.checked_add(fraction)?,
+        last_digit: unit_seconds.unsigned_abs() * 10_u64.pow(9 - decimals.min(9) as u32),
         is_leap: digits.get(4..) == Some("60"),
         fits_twelve_hours: (1..=12).contains(&pieces.time()?.hour())
             && offset.is_none()

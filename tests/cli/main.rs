@@ -19,6 +19,7 @@ mod history_forms;
 mod history_logs;
 mod history_notations;
 mod history_pitfalls;
+mod history_rounding;
 mod history_shapes;
 mod history_stamps;
 mod history_times;

@@ -107,7 +107,7 @@ impl Printer<'_> {
                 self.unwritten_value(findings);
             }
             Conclusion::Ambiguous(doubt) => {
-                let text = notes::describe_doubt(doubt);
+                let text = notes::describe_doubt(doubt, findings.ends_option.as_ref());
                 self.paragraph(&text.key, &text.values);
             }
             Conclusion::Disputed(dispute) => self.dispute(dispute),

@@ -113,42 +113,57 @@ pub(super) fn about_end(layout: &Layout, History { notes, operations, .. }: &mut
     }
     let first_start = operations.iter().map(|operation| operation.start).min();
     let last_end = operations.iter().filter_map(|operation| operation.end).max();
-    if first_start <= last_end.map(|end| end / 2) && clients_wait(operations, |it| Some(it.start + it.end?)) {
+    if first_start <= last_end.map(|end| end / 2)
+        && clients_wait(operations.iter(), |it| Some(it.start + it.end?))
+    {
         notes.rivals.push(Override::Column(end.into(), Column::Duration));
     }
 }
 
 /// Durations that are read in too large a unit hide violations, and in too small a unit they invent some.
-pub(super) fn about_duration(heading: &str, units: Units, History { notes, operations, .. }: &mut History) {
+///
+/// `without_start` has the sorted indexes of the operations that lack a duration, whose overlaps say nothing about it.
+pub(super) fn about_duration(
+    heading: &str,
+    units: Units,
+    without_start: &[usize],
+    History { notes, operations, .. }: &mut History,
+) {
     if units.start.is_some() && units.duration.is_some() {
         return;
     }
     notes.assumed_unit = Some(heading.into());
 
-    let may_be_too_long = !clients_wait(operations, |operation| operation.end);
+    let indexes = (0..operations.len()).filter(|index| without_start.binary_search(index).is_err());
+    let operations: Vec<&Operation> = indexes.map(|index| &operations[index]).collect();
+
+    let may_be_too_long = !clients_wait(operations.iter().copied(), |operation| operation.end);
     let may_be_too_short = units.duration.is_some() || units.start > Some(0);
     if may_be_too_long || may_be_too_short {
         // A start that looks like a time since 1970 would have a larger unit, with which there may be no overlap.
         let looks_like_date =
-            |first: &Operation| unit_since_1970(first.start / 10_u64.pow(first.decimals)).is_some();
+            |first: &&Operation| unit_since_1970(first.start / 10_u64.pow(first.decimals)).is_some();
         let may_be_either = units.duration.is_some()
             && operations.first().is_some_and(looks_like_date)
-            && has_overlap(operations);
+            && has_overlap(&operations);
         let passes = if may_be_either && !may_be_too_long { None } else { Some(may_be_too_long) };
         notes.doubt.get_or_insert(Doubt::DurationUnit { heading: heading.into(), passes });
     }
 }
 
 /// Whether some operation starts between the start and the reply of another.
-fn has_overlap(operations: &[Operation]) -> bool {
+fn has_overlap(operations: &[&Operation]) -> bool {
     let mut times: Vec<_> = operations.iter().map(|operation| (operation.start, operation.end)).collect();
     times.sort_unstable();
     !times.is_sorted_by(|(_, end), (next_start, _)| *end < Some(*next_start))
 }
 
 /// Whether each client waits for the `end` of one operation before it starts the next.
-fn clients_wait(operations: &[Operation], end: impl Fn(&Operation) -> Option<u64>) -> bool {
-    let mut by_client: Vec<&Operation> = operations.iter().collect();
+fn clients_wait<'a>(
+    operations: impl Iterator<Item = &'a Operation>,
+    end: impl Fn(&Operation) -> Option<u64>,
+) -> bool {
+    let mut by_client: Vec<&Operation> = operations.collect();
     by_client.sort_by_key(|operation| (&operation.client, operation.start));
     by_client
         .is_sorted_by(|earlier, later| earlier.client != later.client || end(earlier) <= Some(later.start))

@@ -4,8 +4,9 @@ use super::call::{Kind, cas_result};
 use super::columns::Column;
 use super::history::Status;
 use super::input::{Parsed, Problem, is_number};
-use super::outcome::{Outcome, truth};
+use super::outcome::{NOTHING, Outcome, truth};
 use super::record::{Cell, Record};
+use super::words::is_one_of;
 
 impl Cell<'_, '_> {
     pub(super) fn status(&self, outcome: Outcome, kind: Kind) -> Status {
@@ -55,6 +56,18 @@ impl<'a> Record<'a, '_> {
         let outcome = given.or_else(|| Outcome::of_cell(word, column));
         let outcome = outcome.ok_or(Problem { key: "linearizable.status", at: cell.content.at })?;
         Ok(cell.status(outcome, kind))
+    }
+
+    /// Whether a status or a result says that the operation succeeded. The absence of an error does not.
+    pub(super) fn has_word_of_success(&self, kind: Kind) -> bool {
+        let mut statuses = self.statuses(kind).unwrap_or_default();
+        statuses.extend(self.result_statuses(kind, None).unwrap_or_default());
+
+        let errors = self.all(Column::Error);
+        statuses.iter().any(|status| {
+            let is_under_error = errors.iter().any(|cell| status.column.as_deref() == Some(cell.heading));
+            status.outcome == Outcome::Succeeded && !is_under_error && !is_one_of(&status.word, &NOTHING)
+        })
     }
 
     /// What the user has said about a result. If the file has statuses, a meaning for all operations is about those.

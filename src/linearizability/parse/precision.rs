@@ -1,0 +1,68 @@
+//! How exact the times of a log with a stamp and a duration are.
+//!
+//! A program cuts off the digits that it does not write, so each of its times stands for an interval. The times in a
+//! table that somebody has typed are exact. Times count as *rounded* only if the stamps are dates, times of day or times
+//! since 1970, and a stamp or a duration is written to the millisecond or finer.
+
+use super::durations::{last_amount, unit_of_duration};
+use super::times::{ExactTime, Units};
+
+/// In nanoseconds, like all amounts here.
+const MILLISECOND: u64 = 1_000_000;
+/// The decimal places of a nanosecond in a second.
+const NANOSECOND_PLACES: u32 = 9;
+
+/// The values of the last digits that a log writes. The finest row counts, because others may have dropped zeros.
+pub(super) struct Precision {
+    stamp: u64,
+    duration: u64,
+    /// Whether some stamp is not from a real clock.
+    has_plain_stamp: bool,
+    /// The unit of the stamps, by its decimal places in a second.
+    unit: u32,
+}
+
+impl Default for Precision {
+    fn default() -> Precision {
+        Precision { stamp: u64::MAX, duration: u64::MAX, has_plain_stamp: false, unit: 0 }
+    }
+}
+
+impl Precision {
+    /// Notes a row, unless it has no duration.
+    pub(super) fn add(&mut self, stamp: ExactTime, duration: &str, units: Units) {
+        let Some(amount) = last_amount(duration) else { return };
+        let Some(unit) = units.start.filter(|unit| stamp.is_from_real_clock(*unit)) else {
+            self.has_plain_stamp = true;
+            return;
+        };
+        self.unit = unit;
+
+        let stamp_digit = stamp.clock_digit.unwrap_or_else(|| last_digit(stamp, unit));
+        self.stamp = self.stamp.min(stamp_digit);
+
+        let duration_unit = unit_of_duration(duration).or(units.duration).unwrap_or(unit);
+        self.duration = self.duration.min(last_digit(amount, duration_unit));
+    }
+
+    /// By how much a call may really have been longer, compared with the stamps of the others, in times with these
+    /// decimal places. It is `None` if the times are exact.
+    pub(super) fn slack(&self, decimals: u32) -> Option<u64> {
+        if self.has_plain_stamp || self.stamp.min(self.duration) > MILLISECOND {
+            return None;
+        }
+
+        // A duration such as `1s` has only dropped its zeros.
+        let nanoseconds = u128::from(self.stamp + self.duration.min(MILLISECOND));
+        let scaled = nanoseconds.saturating_mul(10_u128.pow(self.unit + decimals));
+        let both_digits = scaled.div_ceil(10_u128.pow(NANOSECOND_PLACES));
+
+        // What was cut off is less than a whole digit.
+        Some(u64::try_from(both_digits - 1).unwrap_or(u64::MAX))
+    }
+}
+
+/// The value of the last digit of a number in this unit. It is at least a nanosecond.
+fn last_digit(number: ExactTime, unit: u32) -> u64 {
+    10_u64.pow(NANOSECOND_PLACES.saturating_sub(unit + number.decimals))
+}

@@ -1,0 +1,69 @@
+//! Finds out whether a violation may be due to rounded times.
+//!
+//! A start and an end that are rounded alike only make more operations overlap. But with a stamp and a duration, the
+//! digits that were cut off can also separate calls that did overlap. So a violation counts only if it remains when each
+//! call is as long as those digits allow.
+
+use super::check::{FailingPrefix, Verdict, check};
+use super::operation::{MAX_TIME, Operation};
+use super::parse::{Doubt, History, Rounding};
+
+/// Notes a doubt if a violation does not survive longer calls. If only another violation does, the history gets those
+/// calls, so that the report blames the right operation.
+pub(crate) fn reconsider_rounding(
+    prefix: &mut FailingPrefix,
+    history: &mut History,
+    is_expired: &dyn Fn() -> bool,
+) {
+    let Some(rounding) = history.notes.rounding else { return };
+    let blamed = &prefix.operations[prefix.last];
+
+    let operations = lengthened(&history.operations, rounding);
+    let Verdict::NotLinearizable(remaining) = check(&operations, &history.initial, is_expired) else {
+        history.notes.doubt = Some(Doubt::Rounding(blamed.line));
+        return;
+    };
+
+    // A line of JSON may hold many operations.
+    let other = &remaining.operations[remaining.last];
+    let is_same =
+        other.line == blamed.line && other.client == blamed.client && other.label() == blamed.label();
+    if !is_same {
+        *prefix = remaining;
+        history.operations = operations;
+        history.notes.has_lengthened_calls = true;
+    }
+}
+
+/// Whether a history that is not linearizable may be so with longer calls.
+pub(super) fn may_be_due_to_rounding(history: &History, is_expired: &dyn Fn() -> bool) -> bool {
+    let Some(rounding) = history.notes.rounding else { return false };
+    let operations = lengthened(&history.operations, rounding);
+    check(&operations, &history.initial, is_expired).passes() != Some(false)
+}
+
+/// Each call as long as it may have been. The stamps stay, since all of them are rounded alike.
+fn lengthened(calls: &[Operation], rounding: Rounding) -> Vec<Operation> {
+    let mut longer = calls.to_vec();
+    for call in &mut longer {
+        if rounding.counts_from_end {
+            call.start = call.start.saturating_sub(rounding.slack);
+        } else {
+            call.end = call.end.map(|end| end.saturating_add(rounding.slack).min(MAX_TIME));
+        }
+    }
+
+    // A call does not grow past its client's neighboring stamp, so that the client's own order stays.
+    let mut by_client: Vec<usize> = (0..calls.len()).collect();
+    by_client.sort_by_key(|index| (&calls[*index].client, calls[*index].start));
+    for (&earlier, &later) in by_client.iter().zip(by_client.iter().skip(1)) {
+        let next_start = calls[later].start;
+        if calls[earlier].client == calls[later].client
+            && let Some(end) = calls[earlier].end.filter(|end| *end <= next_start)
+        {
+            longer[earlier].end = longer[earlier].end.min(Some(next_start));
+            longer[later].start = longer[later].start.max(end);
+        }
+    }
+    longer
+}
