@@ -15,8 +15,9 @@ use crate::history::{History, MomentId};
 use crate::model::{Event, NodeId, UiText};
 use crate::session::{Session, Stop};
 use crate::sim::script::ScriptCommand;
-use std::iter::successors;
 use std::sync::Arc;
+
+mod past_keys;
 
 /// A point in one of the session's runs.
 #[derive(Debug, PartialEq)]
@@ -92,57 +93,6 @@ impl Lab {
         !self.undo_stack.checkpoints.is_empty()
     }
 
-    /// The [intervention](Checkpoint::intervention) of the key that `u` would undo.
-    pub(super) fn last_intervention(&self) -> Option<MomentId> {
-        self.undo_stack.checkpoints.last()?.intervention
-    }
-
-    /// What the user last did in this run, other than stepping through it.
-    pub(super) fn last_user_action(&self) -> Option<&Event> {
-        let history = self.session.history();
-        let latest_first = self.undo_stack.checkpoints.iter().rev();
-        let in_this_run =
-            latest_first.take_while(|checkpoint| checkpoint.position.is_in_run_of(&self.session));
-        let on_path = in_this_run
-            .filter_map(|checkpoint| checkpoint.intervention)
-            .filter(|moment| *moment <= history.len() && history.leads_to(*moment, history.cursor()));
-
-        let mut events = on_path.filter_map(|moment| Some(&history.moment(moment)?.event));
-        events.find(|event| !matches!(event, Event::Deliver(_)))
-    }
-
-    /// Whether the last key went back a single step.
-    pub(super) fn has_stepped_back(&self) -> bool {
-        let Some(Checkpoint { position, .. }) = self.undo_stack.checkpoints.last() else { return false };
-        let history = self.session.history();
-        position.is_in_run_of(&self.session)
-            && history.moment(position.moment).is_some_and(|step| step.parent == history.cursor())
-    }
-
-    /// The last step that the lab has taken for the user: before it opened, or to prepare a situation.
-    fn last_prepared_step(&self) -> MomentId {
-        if let Some(situation) = self.phases.situation {
-            return situation.start;
-        }
-        match self.undo_stack.checkpoints.first() {
-            None if self.is_stock => self.session.history().cursor(),
-            Some(first) if self.is_stock && first.position.is_in_run_of(&self.session) => {
-                first.position.moment
-            }
-            _ => 0,
-        }
-    }
-
-    /// Whether the way to the current step has one that was not prepared. Choosing bugs does not count.
-    fn has_users_step(&self) -> bool {
-        let history = self.session.history();
-        let last_prepared = self.last_prepared_step();
-
-        let path = successors(Some(history.cursor()), |id| Some(history.moment(*id)?.parent));
-        let mut later_steps = path.take_while(|id| *id > last_prepared).filter_map(|id| history.moment(id));
-        later_steps.any(|step| !matches!(step.event, Event::Break(_) | Event::Mend(_)))
-    }
-
     /// Keeps the commands of a run that the current key is about to replace.
     pub(super) fn keep_run_for_undo(&mut self) {
         self.undo_stack.replaced_run.get_or_insert_with(|| self.session.commands());
@@ -156,32 +106,10 @@ impl Lab {
         self.has_key_to_undo() || self.session.history().cursor() > 0
     }
 
-    /// Whether `u` leads from a story back to the run from which it was opened.
-    pub(crate) fn can_leave_story(&self) -> bool {
-        self.is_watching() && self.undo_stack.checkpoints.iter().any(|checkpoint| !checkpoint.is_in_story)
-    }
-
-    /// Whether `u` leads from a story to a run in which the user has taken a step.
-    pub(crate) fn returns_to_users_run(&self) -> bool {
-        let outside_story = || self.undo_stack.checkpoints.iter().rfind(|checkpoint| !checkpoint.is_in_story);
-        self.is_watching() && outside_story().is_some_and(|checkpoint| checkpoint.has_users_step)
-    }
-
     /// Whether the user has switched to a branch or named one. Until then, branches are only a side effect.
     pub(crate) fn uses_branches(&self) -> bool {
         let mut later_branches = self.session.history().branches().iter().skip(1);
         self.undo_stack.has_switched_branch || later_branches.any(|branch| !branch.has_default_name())
-    }
-
-    /// The number of recorded steps ahead.
-    pub(crate) fn steps_to_replay(&self) -> u64 {
-        let history = self.session.history();
-        history.depth(history.branch().tip) - history.depth(history.cursor())
-    }
-
-    /// Whether the next step is a recorded one.
-    pub(crate) fn is_replaying(&self) -> bool {
-        self.steps_to_replay() > 0
     }
 
     /// The index of the branch that was shown before this one. In a run that was just opened, it is the one that this
