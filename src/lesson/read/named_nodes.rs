@@ -3,9 +3,9 @@
 //! A session resolves `kill all`, `kill leader` and `transfer n2` by the state of its run. A lesson is parsed before it is
 //! played, so it cannot use these forms, and its errors must not recommend them.
 
-use crate::model::Diagnostic;
 use crate::model::text::join;
-use crate::sim::parse::{CommandWords, Grammar, stored_verb};
+use crate::model::{Diagnostic, Facts, NodeSet};
+use crate::sim::parse::{CommandWords, Grammar, parse, stored_verb};
 
 /// The verbs that take `all` in a session.
 const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"];
@@ -27,14 +27,27 @@ pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: Grammar) -
     error
 }
 
-/// Whether a command has a form that only a session can resolve.
+/// Whether a command has a form that only a session can resolve, and no other mistake.
 fn leaves_out_nodes(command: &str, grammar: Grammar) -> bool {
-    let mut words = CommandWords::new(command, 1);
-    let (Some(verb), Some(argument)) = (words.next(), words.next()) else { return false };
+    let mut nodes = NodeSet::full(grammar.nodes).iter();
+    nodes.any(|node| {
+        let named = with_node(command, node.name(), grammar);
+        named.is_some_and(|named| parse(&named, &grammar).is_ok())
+    })
+}
 
-    match stored_verb(verb.text).unwrap_or_default() {
-        "transfer" if grammar.node(argument).is_ok() => true,
-        stored if argument.text == "all" => VERBS_WITH_ALL.contains(&stored),
-        _ => grammar.names_nodes(verb.text) && argument.names_leader(),
-    }
+/// The command with this node in the place that a session would fill. `None` if it has no such place.
+fn with_node(command: &str, node: &str, grammar: Grammar) -> Option<String> {
+    let mut words = CommandWords::new(command, 1);
+    let (verb, argument) = (words.next()?, words.next()?);
+
+    let named = match stored_verb(verb.text).unwrap_or_default() {
+        "transfer" if grammar.node(argument).is_ok() => format!("{node}>{}", argument.text),
+        stored if argument.text == "all" && VERBS_WITH_ALL.contains(&stored) => node.into(),
+        _ if grammar.names_nodes(verb.text) && argument.names_leader() => {
+            argument.text.replace(Facts::LEADER_KEYWORD, node)
+        }
+        _ => return None,
+    };
+    Some(format!("{} {named} {}", verb.text, words.rest().text))
 }

@@ -4,7 +4,7 @@ use crate::lesson::edits::{changed, run};
 use synod::i18n::Language;
 use synod::i18n::text_layout::width;
 use synod::lesson::Lesson;
-use synod::session::describe;
+use synod::session::{Session, describe};
 
 const BASE: &str = include_str!("../../fixtures/lesson.toml");
 
@@ -88,6 +88,24 @@ fn a_command_that_leaves_out_its_nodes_is_told_to_name_them() {
     }
     for command in ["kill n9", "heal all", "kill everyone"] {
         assert!(!error_of_command(command).unwrap().contains("must name"), "{command}");
+    }
+}
+
+#[test]
+fn only_a_command_that_a_script_accepts_is_said_to_work_there() {
+    let script = Session::from_script("cluster raft nodes=3\nfire n1 election\nsettle").unwrap().0;
+    for verb in ["transfer", "kill", "restart", "timeout", "write", "cut", "isolate"] {
+        for argument in ["n1", "all", "leader", "leader>n2"] {
+            for rest in ["", "n2", "x=1", "| n2,n3", "# why"] {
+                let command = format!("{verb} {argument} {rest}");
+                let Some(error) = error_of_command(&command) else { continue };
+                assert_eq!(
+                    error.contains("only in scripts"),
+                    script.parse(&command).is_ok(),
+                    "{command}: {error}"
+                );
+            }
+        }
     }
 }
 
