@@ -14,6 +14,7 @@ use crate::model::text::{join, plain};
 use crate::model::{Diagnostic, UiText};
 use crate::practice::Mastery;
 use crate::progress::record::{LessonRecord, Progress, lesson_id};
+use crate::progress::score::Score;
 use crate::progress::store;
 use crate::session::incidents::incidents;
 use crate::storage::settings::Settings;
@@ -248,19 +249,22 @@ fn lesson_line(id: &str, record: &LessonRecord, catalog: &MessageCatalog) -> Str
     {
         parts.push(UiText::plain("kept.task").with("task", plain(task).into_owned()));
     }
+    let card = library().iter().find(|card| card.id == id);
     if let Some(best) = record.best {
-        let par = library().iter().find(|card| card.id == id).and_then(|card| card.par());
-        parts.push(match par {
+        parts.push(match card.and_then(|card| card.par()) {
             Some(par) => UiText::plain("kept.best-par").with("count", best).with("par", par),
             None => UiText::plain("kept.best").with("count", best),
         });
     }
-    if !record.answers.is_empty() {
-        let right = record.answers.values().filter(|answer| answer.right).count();
-        parts.push(UiText::plain("kept.answers").with("right", right).with("count", record.answers.len()));
+
+    // A record does not say which questions are guesses, so that is known only for a built-in lesson.
+    let score = Score::of_answers(record, |task| card.is_some_and(|card| card.is_guess(task)));
+    if score.answered > 0 {
+        parts.push(UiText::plain("kept.answers").with("right", score.right).with("count", score.answered));
     }
     let counts = [
-        ("course.corrected", record.corrected_count()),
+        ("course.corrected", score.corrected),
+        ("course.guesses", score.guesses),
         ("class.solved-count", record.solved_missions().count()),
         ("kept.hints", record.hints.values().sum()),
     ];

@@ -32,12 +32,12 @@ impl LessonRecord {
 /// The results in one or several lessons.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Score {
-    answered: usize,
+    pub answered: usize,
     /// The questions that were answered correctly at the first attempt.
-    right: usize,
-    corrected: usize,
+    pub right: usize,
+    pub corrected: usize,
     /// The guesses that were answered.
-    guesses: usize,
+    pub guesses: usize,
     /// The exercises and missions that were solved.
     solved: usize,
     /// The questions that were left out in finished lessons.
@@ -128,7 +128,9 @@ impl Score {
         if self.guesses == 0 {
             return Some(score);
         }
-        Some(catalog.fill("course.guesses", &[("score", score.into()), ("count", self.guesses.into())]))
+
+        let guesses = catalog.fill("course.guesses", &[("count", self.guesses.into())]);
+        Some(catalog.fill("course.results", &[("first", score.into()), ("second", guesses.into())]))
     }
 }
 

@@ -248,7 +248,11 @@ fn progress_of_0_10_survives_a_save_with_a_solved_exercise_and_an_outage() {
 #[test]
 fn guesses_of_0_10_are_still_reported_but_no_longer_scored() {
     let place = course_of("0.10.0", "course-progress.toml");
-    assert_eq!(place.synod(&["progress"]).good(), stored("0.10.0", "course-progress.txt"));
+    let without_guesses = stored("0.10.0", "course-progress.txt")
+        .replace("0 of 2 answers correct", "2 guesses not scored")
+        .replace("0 of 1 answer correct  1 corrected later", "1 guess not scored")
+        .replace("0 of 1 answer correct  1 hint", "1 guess not scored  1 hint");
+    assert_eq!(place.synod(&["progress"]).good(), without_guesses);
 
     let ending = place.synod(&["learn", "--plain", "quorum", "--task", "guarantees"]).good();
     assert!(
@@ -377,8 +381,8 @@ fn progress_loads_completely() {
 golf-two-leaders       Golf: two leaders at once  finished  best solution: 6 steps (par 6)
 kill-a-leader          Electing a leader  finished  1 of 1 answer correct  1 hint used
 my-own                 in progress  at task three  0 of 1 answer correct
-one-server             Why replicas must agree on an order  in progress  at task you-decide  0 of 1 answer correct
-quorum                 Why a majority is needed  in progress  at task witness  0 of 1 answer correct
+one-server             Why replicas must agree on an order  in progress  at task you-decide  1 guess not scored
+quorum                 Why a majority is needed  in progress  at task witness  1 guess not scored
 ";
     assert_eq!(place.synod(&["progress"]).good(), lines);
     // Later changes keep the rest, and a lesson of the user's own continues where it was.

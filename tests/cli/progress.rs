@@ -211,6 +211,22 @@ fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
 }
 
 #[test]
+fn a_guess_in_a_built_in_lesson_counts_only_in_json_and_csv() {
+    let place = crate::commands::Place::new();
+    place.fed(&["learn", "--plain", "one-server", "--task", "good-year"], "1\n").good();
+
+    for (language, guess, answers) in
+        [("en", "1 guess not scored", "correct"), ("zh", "1 道猜测题不计分", "答对")]
+    {
+        let text = place.synod(&["progress", "--lang", language]).good();
+        assert!(text.contains(guess) && !text.contains(answers), "{text}");
+    }
+    for format in ["--json", "--csv"] {
+        assert!(place.synod(&["progress", format]).good().contains("good-year"));
+    }
+}
+
+#[test]
 fn a_guess_in_a_teachers_lesson_is_stored_but_not_scored() {
     let place = crate::commands::Place::new();
     let source = include_str!("../../lessons/agree/one-server.toml").replace("one-server", "my-own");

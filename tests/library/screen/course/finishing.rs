@@ -73,8 +73,9 @@ impl Tally {
 
     /// Only a total accounts for the guesses.
     fn total(self, language: Language) -> String {
-        let values = [("score", self.text(language).into()), ("count", self.guesses.into())];
-        language.catalog().fill("course.guesses", &values)
+        let catalog = language.catalog();
+        let guesses = catalog.fill("course.guesses", &[("count", self.guesses.into())]);
+        catalog.fill("course.results", &[("first", self.text(language).into()), ("second", guesses.into())])
     }
 }
 
