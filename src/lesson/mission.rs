@@ -6,9 +6,12 @@
 
 use super::file::Mission;
 use super::format::{Lesson, TaskKind};
+use crate::model::{Event, Facts};
+use crate::sim::script::ScriptCommand;
 
 mod progress;
 pub(crate) mod saved;
+mod solution;
 pub(crate) mod way;
 
 pub(crate) use progress::MissionProgress;
@@ -30,6 +33,28 @@ impl Lesson {
         let is_one_animation =
             replay.kind == TaskKind::Read && replay.beats.len() == 1 && self.twin_at(task).is_none();
         (self.mission(previous)?.is_replayed && is_one_animation).then_some(previous)
+    }
+
+    /// The first value of a task's solution, or else of the lesson, that no client has sent yet. A story about deposits
+    /// then continues with other amounts.
+    pub(crate) fn unused_value(&self, task: usize, facts: &Facts) -> Option<String> {
+        let tasks = std::iter::once(&self.tasks[task]).chain(&self.tasks);
+
+        let mut values = Vec::new();
+        for command in tasks.flat_map(|task| task.lines()) {
+            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line {
+                values.push(value.to_string());
+            }
+        }
+
+        let is_unused = |value: &str| facts.clients.newest().all(|(_, request)| &*request.command != value);
+        if let Some(value) = values.iter().find(|value| is_unused(value)) {
+            return Some(value.clone());
+        }
+
+        let (account, _) = values.first()?.split_once("+=")?;
+        let mut deposits = (1..=facts.clients.len() + 1).map(|tens| format!("{account}+={tens}0"));
+        deposits.find(|deposit| is_unused(deposit))
     }
 }
 

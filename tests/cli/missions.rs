@@ -146,7 +146,7 @@ fn plain_text_names_the_other_ending_and_one_of_two_messages_on_a_route() {
     let play = |lesson, task, input: &str| {
         Place::new().fed(&["learn", "--plain", lesson, "--task", task], input).good()
     };
-    let out = play("raft-figure-8", "mid-write", "drop n1>n2\ndrop n1>n3\nkill n1\nhint\nhint\n");
+    let out = play("raft-figure-8", "mid-write", "timeout n3\ntimeout n2\nhint\n");
     assert!(out.contains("For the other ending: Your next move could be to make n2 time out."), "{out}");
 
     let out = play("paxos-four-messages", "overtake", "timeout n5\nhint\nhint\nhint\n");
@@ -167,11 +167,26 @@ fn plain_text_says_that_a_played_ending_earns_no_credit_and_starts_afresh() {
     let out = play("rewind\nrewind\n");
     let mut rest = out.as_str();
     for text in
-        ["earns no credit.\n", "Type `rewind` to start afresh", "Goal 3/3", "starts afresh", "Goal 1/3"]
+        ["type `rewind` twice", "Type `rewind` to start afresh", "Goal 3/3", "starts afresh", "Goal 1/3"]
     {
         (_, rest) = rest.split_once(text).unwrap_or_else(|| panic!("no {text:?} in its place:\n{out}"));
     }
     assert!(!play("").contains("resumes"));
+}
+
+#[test]
+fn a_hint_in_plain_text_does_not_ask_to_select_a_node() {
+    let out = play_both_sides(&Place::new(), "isolate n1\nhint\n");
+    assert!(out.contains("Type `request n1") && !out.contains("Select"), "{out}");
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_hint_in_plain_text_does_not_repeat_a_value_that_a_log_holds() {
+    let arguments = ["learn", "--plain", "raft-election-restriction", "--task", "lose-a-write"];
+    let input = "kill n3\nrequest n1 balance+=20\nsettle\nrestart n3\ntimeout n3\nsettle\nhint\n";
+    let out = Place::new().fed(&arguments, input).good();
+    assert!(out.contains("Type `request n3 balance+=50`"), "{out}");
 }
 
 #[test]

@@ -75,6 +75,7 @@ impl PlainLesson {
         if let Some(search) = left_run.and_then(|run| self.runner.search_for_way(run)) {
             self.runner.keep_way(finish(search));
         }
+        self.avoid_repeated_value();
 
         let Some(turn) = self.runner.turn() else { return false };
         let Some(suggestion) = self.runner.suggestion(&turn.run) else { return false };
@@ -98,6 +99,14 @@ impl PlainLesson {
         self.runner.count_offer(&suggestion);
         self.out.line(self.runner.offer_text(&text));
         true
+    }
+
+    fn avoid_repeated_value(&mut self) {
+        let Some(turn) = self.runner.turn() else { return };
+        let new_value = self.runner.lesson().unused_value(self.runner.position().task, &turn.facts());
+        if let Some(way) = new_value.and_then(|value| self.runner.way_with_new_value(&turn.run, &value)) {
+            self.runner.keep_way(Some(way));
+        }
     }
 
     fn print_credit_notice(&mut self) {

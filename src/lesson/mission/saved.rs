@@ -42,13 +42,15 @@ impl SavedMission {
     }
 }
 
-/// Whether two values under a key of a record are saved missions, of which the first has come further.
+/// Whether two values under a key of a record are saved missions, of which the first has come further, or as
+/// far without a played move.
 pub(crate) fn is_further_mission(key: &str, one: &toml::Value, other: &toml::Value) -> bool {
     let rank = |saved: &toml::Value| {
         let [play, reached] =
             ["play", "reached"].map(|name| saved.get(name).and_then(toml::Value::as_integer).unwrap_or(0));
         let is_early = saved.get("early").and_then(toml::Value::as_bool).unwrap_or(false);
-        (play, reached.saturating_add(is_early.into()), is_early)
+        let is_own = ["played_ending", "played_after"].map(|name| saved.get(name).is_none());
+        (play, reached.saturating_add(is_early.into()), is_own, is_early)
     };
     key.starts_with(KEY_PREFIX) && rank(one) > rank(other)
 }

@@ -1,22 +1,24 @@
 //! Looks for a [`Way`] to the next ending of a mission.
 //!
-//! The author's solution gives one *script* for each ending. The search tries the suffixes of those scripts, and skips
-//! the commands that are impossible. It begins in the learner's state, and then goes back through their run phase by
-//! phase. The limits count events, not time, so the result is the same on every machine.
+//! The author gives one [`Solution`] for each ending. The search tries their suffixes, with the author's nodes and then
+//! with the learner's in the same roles, and skips the commands that are impossible. It begins in the learner's state, and
+//! then goes back through their run phase by phase. The limits count events, not time, so the result is the same on every
+//! machine.
 //!
 //! A way for the goal on the screen is preferred to one for the other ending. Finally, the way loses the restarts,
 //! requests and timeouts that it can do without.
 
 use super::MissionProgress;
+use super::solution::{Cast, Script, Solution, all_arriving};
 use crate::history::{History, HistoryReader, MomentId};
-use crate::lesson::format::{Lesson, SpannedExpr, Task};
+use crate::lesson::format::{Lesson, SpannedExpr};
 use crate::model::Event;
 use crate::session::Session;
 use crate::sim::Simulation;
 use crate::sim::script::resolve::event_of;
 use crate::sim::script::{Address, ScriptCommand};
 use crate::sim::tasks::{finish, pause};
-use std::collections::BTreeMap;
+use std::mem::replace;
 use std::sync::Arc;
 
 /// The number of events after which the search takes the start of the mission.
@@ -26,8 +28,6 @@ const MAX_STEPS_BACK: usize = 200;
 /// The number of arrivals after which a cluster is assumed never to settle.
 const MAX_ARRIVALS: usize = 200;
 const EVENTS_BETWEEN_PAUSES: usize = 20;
-
-type Script = Vec<ScriptCommand>;
 
 /// Moves that were seen to lead from a state of the learner's run to a new ending, without passing a miss.
 #[derive(Clone, Debug)]
@@ -89,15 +89,33 @@ impl Way {
         let (_, command) = self.next_step(run.history(), progress)?;
         let rest = if are_all { &self.script[command + 1..] } else { &[] };
         let script = [&[ScriptCommand::Each(arrivals.to_vec())], rest].concat();
+        self.replaced_by(&script, run, progress, conditions)
+    }
 
-        let mut search = Search {
-            conditions,
-            progress: progress.clone(),
-            scripts: &[],
-            events: 0,
-            ending: Some(self.ending),
-        };
-        finish(search.try_script(&Position::at_end_of(run), &script))
+    /// The rest of the way with this move in place of its next command, if it still reaches its ending.
+    pub fn with_move(
+        &self,
+        event: Event,
+        run: &Session,
+        progress: &MissionProgress,
+        conditions: &[SpannedExpr],
+    ) -> Option<Way> {
+        let (_, command) = self.next_step(run.history(), progress)?;
+        let script = [&[event.into()], &self.script[command + 1..]].concat();
+        self.replaced_by(&script, run, progress, conditions)
+    }
+
+    /// The way that a script takes from the end of the run, if that reaches the same ending.
+    fn replaced_by(
+        &self,
+        script: &[ScriptCommand],
+        run: &Session,
+        progress: &MissionProgress,
+        conditions: &[SpannedExpr],
+    ) -> Option<Way> {
+        let mut search = Search::new(conditions, progress.clone(), &[]);
+        search.aim_at(self.ending);
+        finish(search.try_script(&Position::at_end_of(run), script))
     }
 }
 
@@ -140,12 +158,12 @@ pub(crate) fn find(
     let present = Position::at_end_of(run);
     let earlier = phase_starts(history, progress.start);
     let start = Position::new(progress.start, new_run.present().fork());
-    let scripts = scripts_of(&lesson.tasks[task], new_run);
+    let solutions = Solution::all_of(&lesson.tasks[task], new_run);
     let progress = progress.clone();
 
     async move {
         let conditions = &lesson.tasks[task].expect;
-        let mut search = Search { conditions, progress, scripts: &scripts, events: 0, ending: None };
+        let mut search = Search::new(conditions, progress, &solutions);
         let way = match search.try_present(&present).await {
             Some(way) => search.prefer_shown_goal(&present, way).await,
             None => search.go_back(&earlier, &start).await?,
@@ -154,43 +172,6 @@ pub(crate) fn find(
         let from = [&present, &start].into_iter().chain(&earlier).find(|from| from.moment == way.from)?;
         Some(search.shortened(from, way).await)
     }
-}
-
-/// The commands from the start of the mission to each ending of its solution. An ending is where the solution goes back.
-fn scripts_of(task: &Task, mut run: Session) -> Vec<Script> {
-    let start = run.history().cursor();
-    let mut endings = Vec::new();
-    // For each step of a `settle`, the last one.
-    let mut settled = BTreeMap::new();
-
-    for command in task.lines() {
-        let before = run.history().cursor();
-        if run.run(command.line.clone(), &mut |_| {}).is_err() {
-            break;
-        }
-
-        let after = run.history().cursor();
-        let (fork, path) = run.history().route(before, after);
-        if fork != before {
-            endings.push(before);
-        } else if command.line == ScriptCommand::Settle {
-            settled.extend(path.into_iter().map(|moment| (moment, after)));
-        }
-    }
-
-    let history = run.history();
-    endings.push(history.cursor());
-    let script_to = |ending| {
-        let (_, path) = history.route(start, ending);
-        let commands = path.into_iter().filter_map(|moment| match settled.get(&moment) {
-            Some(last) if history.leads_to(*last, ending) => {
-                (*last == moment).then_some(ScriptCommand::Settle)
-            }
-            _ => Some(history.moment(moment)?.line.clone()),
-        });
-        without_repeated_settle(commands.chain([ScriptCommand::Settle]).collect())
-    };
-    endings.into_iter().map(script_to).collect()
 }
 
 /// The states in which the last phases of the run began. Here, a phase is one event, or several on messages of one type.
@@ -220,29 +201,44 @@ struct Search<'a> {
     conditions: &'a [SpannedExpr],
     /// The progress at the end of the learner's run.
     progress: MissionProgress,
-    scripts: &'a [Script],
+    solutions: &'a [Solution],
     /// The number of events that were tried, including impossible ones.
     events: usize,
+    /// The same for the learner's nodes in the author's roles. They count apart, so that they take no attempt away.
+    recast_events: usize,
     /// The ending that a way must reach, if not just any new one.
     ending: Option<usize>,
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(
+        conditions: &'a [SpannedExpr],
+        progress: MissionProgress,
+        solutions: &'a [Solution],
+    ) -> Search<'a> {
+        Search { conditions, progress, solutions, events: 0, recast_events: 0, ending: None }
+    }
+
+    /// Accepts only one ending from now on, and renews the limits.
+    fn aim_at(&mut self, ending: usize) {
+        self.ending = Some(ending);
+        self.events = 0;
+        self.recast_events = 0;
+    }
+
     /// A way for the goal on the screen, or else the given one.
     async fn prefer_shown_goal(&mut self, present: &Position, way: Way) -> Way {
         if !way.is_for_other_ending(&self.progress) {
             return way;
         }
-        self.events = 0;
-        self.ending = Some(self.progress.ending_of(self.progress.current_goal()));
+        self.aim_at(self.progress.ending_of(self.progress.current_goal()));
         self.try_present(present).await.unwrap_or(way)
     }
 
     /// Tries the way without each of its restarts, requests and timeouts, from the last. The author's faults and
     /// deliveries stay, because they show what the mission is about.
     async fn shortened(&mut self, from: &Position, mut way: Way) -> Way {
-        self.events = 0;
-        self.ending = Some(way.ending);
+        self.aim_at(way.ending);
         for index in (0..way.script.len()).rev() {
             let may_be_needless = matches!(
                 way.script.get(index),
@@ -258,15 +254,12 @@ impl Search<'_> {
 
     /// Going back costs the learner their moves, so their own state gets more attempts.
     async fn try_present(&mut self, present: &Position) -> Option<Way> {
-        if let Some(way) = self.try_suffixes(present, &[], self.scripts).await {
+        if let Some(way) = self.try_suffixes(present, &[], self.solutions).await {
             return Some(way);
         }
 
         // The solution may deliver and drop the messages of other nodes than those that the learner has left running.
-        let has_messages =
-            |script: &&Script| script.iter().any(|command| matches!(command, ScriptCommand::Message(..)));
-        let settled: Vec<Script> =
-            self.scripts.iter().filter(has_messages).map(|script| all_arriving(script)).collect();
+        let settled: Vec<Solution> = self.solutions.iter().filter_map(Solution::with_all_arriving).collect();
         if let Some(way) = self.try_suffixes(present, &[], &settled).await {
             return Some(way);
         }
@@ -274,14 +267,13 @@ impl Search<'_> {
         let restarts: Script =
             present.sim.facts().down().iter().map(|node| Event::Restart(node).into()).collect();
         if !restarts.is_empty()
-            && let Some(way) = self.try_suffixes(present, &restarts, self.scripts).await
+            && let Some(way) = self.try_suffixes(present, &restarts, self.solutions).await
         {
             return Some(way);
         }
 
         // The first attempt at an election may only catch up with the term.
-        let doubled: Vec<Script> =
-            self.scripts.iter().map(|script| [script.as_slice(); 2].concat()).collect();
+        let doubled: Vec<Solution> = self.solutions.iter().map(Solution::doubled).collect();
         self.try_suffixes(present, &restarts, &doubled).await
     }
 
@@ -289,12 +281,12 @@ impl Search<'_> {
     async fn go_back(&mut self, earlier: &[Position], start: &Position) -> Option<Way> {
         for position in earlier.iter().rev() {
             let is_missed = self.progress_at(position).miss(&position.sim.facts()).is_some();
-            if !is_missed && let Some(way) = self.try_suffixes(position, &[], self.scripts).await {
+            if !is_missed && let Some(way) = self.try_suffixes(position, &[], self.solutions).await {
                 return Some(way);
             }
         }
-        for script in self.scripts {
-            if let Some(way) = self.try_script(start, script).await {
+        for solution in self.solutions {
+            if let Some(way) = self.try_script(start, &solution.script).await {
                 return Some(way);
             }
         }
@@ -306,19 +298,53 @@ impl Search<'_> {
         &mut self,
         from: &Position,
         opening: &[ScriptCommand],
-        scripts: &[Script],
+        solutions: &[Solution],
     ) -> Option<Way> {
-        for script in scripts {
-            for first in (0..script.len()).rev() {
+        // At the start, the hints and the lesson's texts speak of the same nodes.
+        let cast = (from.moment != self.progress.start).then(|| Cast::of_learner(&*from.sim));
+
+        for solution in solutions {
+            for first in (0..solution.script.len()).rev() {
                 if self.events > MAX_EVENTS {
                     return None;
                 }
-                if let Some(way) = self.try_script(from, &[opening, &script[first..]].concat()).await {
+
+                let suffix = &solution.script[first..];
+                if let Some(way) = self.try_script(from, &[opening, suffix].concat()).await {
+                    return Some(way);
+                }
+
+                let recast = cast.as_ref().map(|cast| solution.recast_suffix(first, cast));
+                if let Some(recast) = recast.filter(|recast| recast != suffix)
+                    && let Some(way) = self.try_recast_script(from, &[opening, &recast].concat()).await
+                {
                     return Some(way);
                 }
             }
         }
         None
+    }
+
+    /// Like [`Search::try_script`], within the limit for scripts with the learner's nodes.
+    async fn try_recast_script(&mut self, from: &Position, script: &[ScriptCommand]) -> Option<Way> {
+        if self.recast_events > MAX_EVENTS {
+            return None;
+        }
+
+        let other_events = replace(&mut self.events, self.recast_events);
+        let way = match self.try_script(from, script).await {
+            Some(way) => Some(self.with_fewer_offers(from, way).await),
+            None => None,
+        };
+        self.recast_events = replace(&mut self.events, other_events);
+        way
+    }
+
+    /// The way with one offer for all arrivals in place of one for each message, if that reaches the same ending.
+    async fn with_fewer_offers(&mut self, from: &Position, way: Way) -> Way {
+        let script: Script = way.script.iter().map(all_arriving).collect();
+        let simpler = self.try_script(from, &script).await;
+        simpler.filter(|simpler| simpler.ending == way.ending).unwrap_or(way)
     }
 
     /// Plays a script on copies of the cluster and the progress, up to a new ending or a miss.
@@ -384,20 +410,6 @@ impl Search<'_> {
 /// In a way, `Each` lists the arrivals of a `settle` in another order.
 fn lets_all_arrive(command: &ScriptCommand) -> bool {
     matches!(command, ScriptCommand::Settle | ScriptCommand::Each(_))
-}
-
-/// A script in which all messages arrive wherever it delivers or drops some.
-fn all_arriving(script: &[ScriptCommand]) -> Script {
-    let commands = script.iter().map(|command| match command {
-        ScriptCommand::Message(..) => ScriptCommand::Settle,
-        other => other.clone(),
-    });
-    without_repeated_settle(commands.collect())
-}
-
-fn without_repeated_settle(mut script: Script) -> Script {
-    script.dedup_by(|one, other| one == other && *one == ScriptCommand::Settle);
-    script
 }
 
 /// A partition replaces all cuts, but the menu's "Isolate" keeps the others. So a way heals the network first.

@@ -117,17 +117,16 @@ impl Runner {
             || self.mission_progress().is_some_and(|progress| progress.has_played_move(run))
     }
 
-    /// Says why a win from this run would earn no credit, if it would not.
+    /// If a win from this run would earn no credit, says why, and how to get the credit back.
     pub(crate) fn credit_notice(&self, run: &Session) -> Option<UiText> {
-        let key = if self.starts_afresh(run) && self.is_on_screen {
-            "mission.played-ending-at-start"
-        } else if self.starts_afresh(run) {
-            "mission.played-ending-at-start-plain"
+        let [on_screen, in_plain_text] = if self.starts_afresh(run) {
+            ["mission.played-ending-at-start", "mission.played-ending-at-start-plain"]
         } else if self.has_played_ending() {
-            "mission.played-ending"
+            ["mission.played-ending", "mission.played-ending-plain"]
         } else {
-            "mission.played-move"
+            ["mission.played-move", "mission.played-move-plain"]
         };
+        let key = if self.is_on_screen { on_screen } else { in_plain_text };
         self.counts_played_move(run).then(|| key.into())
     }
 

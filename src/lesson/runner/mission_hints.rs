@@ -10,7 +10,7 @@ use crate::lesson::file::MissionGoal;
 use crate::lesson::markup::Block;
 pub(crate) use crate::lesson::mission::way::Suggestion;
 use crate::lesson::mission::way::{self, Way};
-use crate::model::{Event, UiText};
+use crate::model::{Event, Facts, NodeFacts, UiText};
 use crate::session::Session;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -120,6 +120,19 @@ impl Runner {
         true
     }
 
+    /// A variant of the kept way whose next request has this value, if a log already holds its own. A second entry with
+    /// the same value would look like the first. `None` if there is no need, or if the variant does not win.
+    pub(crate) fn way_with_new_value(&self, run: &Session, new_value: &str) -> Option<Way> {
+        let Suggestion::Move(Event::Request(node, value)) = self.next_move_of_way(run)? else { return None };
+        if !is_in_any_log(&value, &run.facts()) {
+            return None;
+        }
+
+        let way = self.progress().mission_hints.way.as_ref()?;
+        let request = Event::Request(node, new_value.into());
+        way.with_move(request, run, self.mission_progress()?, &self.task().expect)
+    }
+
     /// What to do next, on a way that the run follows or that has just been found for it.
     pub(crate) fn suggestion(&self, run: &Session) -> Option<Suggestion> {
         let way = self.progress().mission_hints.way.as_ref()?;
@@ -151,4 +164,9 @@ impl Runner {
         let task_id = self.task().id.get_ref().clone();
         *self.record.hints.entry(task_id).or_default() += 1;
     }
+}
+
+fn is_in_any_log(value: &str, facts: &Facts) -> bool {
+    let mut entries = facts.nodes.iter().filter_map(NodeFacts::log).flat_map(|log| log.entries());
+    entries.any(|(_, entry)| entry.command.as_deref() == Some(value))
 }

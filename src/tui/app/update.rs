@@ -327,6 +327,10 @@ fn set_language(state: &mut State, language: Language) {
         screen.runner.language = language;
         screen.close_explanation();
     }
+    if let Some(lab) = state.screens.lab_mut() {
+        // This notice is in the old language, and covers the goal.
+        lab.notice.take_if(|notice| matches!(notice, Notice::GoalReached(_)));
+    }
     mission::update::follow(state);
 }
 

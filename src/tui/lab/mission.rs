@@ -23,6 +23,8 @@ pub struct MissionStatus {
     counts_played_move: bool,
     /// Whether `R` gives up the endings that earn no credit.
     starts_afresh: bool,
+    /// The state in which the goal of the other ending has replaced a missed one, while it does.
+    diverted_at: Option<MomentId>,
     /// The move that a hint has offered, and the state for which it did. It outlasts the offer, so that the prompt and
     /// the menu can suggest it.
     offered_move: Option<(MomentId, Event)>,
@@ -91,32 +93,17 @@ impl Lab {
         (*moment == self.session.history().cursor()).then_some(event)
     }
 
-    /// In a mission, the value that a hint has offered. Otherwise the first value of its solution, or else of its
-    /// lesson, that no client has sent yet. A story about deposits then continues with other amounts.
+    /// In a mission, the value that a hint has offered, or else an unused one that suits the lesson.
     pub(super) fn unused_story_value(&self) -> Option<String> {
-        if let Some(Event::Request(_, value)) = self.offered_move() {
-            return Some(value.to_string());
+        match self.offered_move() {
+            Some(Event::Request(_, value)) => Some(value.to_string()),
+            _ => self.unused_lesson_value(),
         }
+    }
 
+    fn unused_lesson_value(&self) -> Option<String> {
         let task = self.mode.task().filter(|_| self.mode.mission().is_some())?;
-        let tasks = std::iter::once(&task.lesson.tasks[task.index]).chain(&task.lesson.tasks);
-
-        let mut values = Vec::new();
-        for command in tasks.flat_map(|task| task.lines()) {
-            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line {
-                values.push(value.to_string());
-            }
-        }
-
-        let is_unused =
-            |value: &str| self.facts.clients.newest().all(|(_, request)| &*request.command != value);
-        if let Some(value) = values.iter().find(|value| is_unused(value)) {
-            return Some(value.clone());
-        }
-
-        let (account, _) = values.first()?.split_once("+=")?;
-        let mut deposits = (1..=self.facts.clients.len() + 1).map(|tens| format!("{account}+={tens}0"));
-        deposits.find(|deposit| is_unused(deposit))
+        task.lesson.unused_value(task.index, &self.facts)
     }
 
     /// Whether `R` would change the run of a mission, or its goals.

@@ -552,11 +552,14 @@ pub(super) fn rewind_mission(state: &mut State) {
     open_from_lesson(state);
 
     // Otherwise the key would seem to be ignored.
+    let (columns, _) = state.size;
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
     if starts_afresh {
         lab.notice = Some(Notice::Info(screen.runner.fresh_start_notice()));
         lesson::update::save_progress(state);
     } else if lab.facts.step == step_before {
         lab.refuse(UiText::plain("mission.at-start"));
+    } else {
+        mission::update::confirm_kept_ending(&screen.runner, lab, columns);
     }
 }

@@ -65,6 +65,11 @@ fn next_hint(runner: &mut Runner, lab: &mut Lab) -> Notice {
 
 /// Offers what the kept way asks for next.
 fn next_offer(runner: &mut Runner, lab: &mut Lab) -> Option<Offer> {
+    let new_value = lab.unused_lesson_value().unwrap_or_else(|| lab.cache.unused_value.clone());
+    if let Some(way) = runner.way_with_new_value(&lab.session, &new_value) {
+        runner.keep_way(Some(way));
+    }
+
     let suggestion = runner.suggestion(&lab.session)?;
     let (text, state) = match &suggestion {
         Suggestion::GoBack(moment) => {
@@ -85,7 +90,13 @@ fn next_offer(runner: &mut Runner, lab: &mut Lab) -> Option<Offer> {
     };
 
     runner.count_offer(&suggestion);
-    Some(Offer { text: runner.offer_text(&text), state })
+    let mut text = runner.offer_text(&text);
+    if matches!(state, OfferState::Move(_)) {
+        let is_credit_lost = runner.counts_played_move(&lab.session);
+        let key = if is_credit_lost { "mission.credit-lost" } else { "mission.credit-at-stake" };
+        text = runner.language.catalog().fill(key, &[("offer", text.into())]);
+    }
+    Some(Offer { text, state })
 }
 
 fn single_move(event: &Event, runner: &Runner, lab: &mut Lab) -> (UiText, OfferState) {

@@ -3,6 +3,7 @@
 
 use super::{MissionStatus, Stage};
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::width;
 use crate::lesson::Runner;
 use crate::lesson::markup::Block;
 use crate::lesson::mission::MissionProgress;
@@ -14,8 +15,20 @@ use crate::tui::lab::mode::{Mode, Task};
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::update::save_progress;
 
+/// The forms of a goal that has just replaced a missed one, from the longest.
+const OTHER_ENDING: [&str; 3] =
+    ["mission.other-ending", "mission.other-ending-short", "mission.other-ending-shortest"];
+/// The forms of the notice after rewinding from an ending, from the longest.
+const ENDING_KEPT: [&str; 3] =
+    ["mission.ending-kept", "mission.ending-kept-short", "mission.ending-kept-alone"];
+/// The columns of a row that are blank at its two ends.
+const MARGINS: u16 = 2;
+/// The columns of the check mark before a notice.
+const MARK: u16 = 2;
+
 /// Checks the goals of the open mission, if there is one, and updates what the lab shows of it.
 pub fn follow(state: &mut State) {
+    let (columns, _) = state.size;
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
     let runner = &mut screen.runner;
     let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return };
@@ -29,7 +42,7 @@ pub fn follow(state: &mut State) {
     runner.judge(&lab.session);
 
     let in_order = runner.mission_progress().map_or(0, |progress| progress.reached);
-    let status = status(runner, lab);
+    let status = status(runner, lab, columns);
     let has_advanced = runner.goals_reached() > reached_before;
     let was_open = lab.mode.mission().is_some_and(|earlier| earlier.stage == Stage::Open);
 
@@ -43,7 +56,11 @@ pub fn follow(state: &mut State) {
     }
     let needs_rewind = matches!(status.stage, Stage::Missed | Stage::Ended) && runner.keeps_goals();
     if in_order > in_order_before && (status.stage == Stage::Open || needs_rewind) {
-        let key = if needs_rewind { "mission.next-rewind" } else { "mission.next" };
+        let key = match (needs_rewind, status.diverted_at) {
+            (true, _) => "mission.next-rewind",
+            (false, Some(_)) => "mission.next-other-ending",
+            (false, None) => "mission.next",
+        };
         let values = [("number", in_order.into()), ("text", goal_text(runner).into())];
         lab.notice = Some(Notice::GoalReached(runner.language.catalog().fill(key, &values)));
     }
@@ -73,7 +90,7 @@ pub fn follow(state: &mut State) {
     }
 }
 
-fn status(runner: &Runner, lab: &Lab) -> MissionStatus {
+fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     let current = runner.goal_index();
     let goals = runner.task().expect.len();
     let why = runner.why_missed(&lab.facts);
@@ -87,21 +104,55 @@ fn status(runner: &Runner, lab: &Lab) -> MissionStatus {
         (Stage::Open, "mission.goal")
     };
 
-    let text = UiText::plain(key)
-        .with("number", current + 1)
-        .with("count", goals)
-        .with("why", why.unwrap_or_default())
-        .with("text", goal_text(runner));
     let cursor = lab.session.history().cursor();
+    let is_diverted = runner.mission_progress().is_some_and(|progress| progress.reached != current);
+    let diverted_earlier = lab.mode.mission().and_then(|earlier| earlier.diverted_at);
+    let diverted_at = is_diverted.then(|| diverted_earlier.unwrap_or(cursor));
+
+    let line = if stage == Stage::Open && diverted_at == Some(cursor) {
+        fitting_form(&OTHER_ENDING, columns.saturating_sub(MARGINS), runner)
+    } else {
+        runner.language.catalog().format(&about_goal(key, runner).with("why", why.unwrap_or_default()))
+    };
     let is_at_start = runner.mission_progress().is_some_and(|progress| progress.start == cursor);
     MissionStatus {
-        line: runner.language.catalog().format(&text),
+        line,
         stage,
         is_at_start,
         counts_played_move: runner.counts_played_move(&lab.session),
         starts_afresh: runner.starts_afresh(&lab.session),
+        diverted_at,
         offered_move: lab.mode.mission().and_then(|earlier| earlier.offered_move.clone()),
     }
+}
+
+/// After a rewind, says that the reached ending is kept, unless the lab already says that it earns no credit.
+pub(crate) fn confirm_kept_ending(runner: &Runner, lab: &mut Lab, columns: u16) {
+    let has_ending = runner.mission_progress().is_some_and(|progress| progress.kept_goals() > 0);
+    if runner.is_chained() && has_ending && !runner.has_played_ending() {
+        let text = fitting_form(&ENDING_KEPT, columns.saturating_sub(MARGINS + MARK), runner);
+        lab.notice = Some(Notice::GoalReached(text));
+    }
+}
+
+/// The first of these texts about the current goal that fits into one row, or else the last. A second row would be taken
+/// from the explanation.
+fn fitting_form(keys: &[&'static str], room: u16, runner: &Runner) -> String {
+    let mut text = String::new();
+    for key in keys {
+        text = runner.language.catalog().format(&about_goal(key, runner));
+        if width(&text.replace('`', "")) <= room.into() {
+            break;
+        }
+    }
+    text
+}
+
+fn about_goal(key: &'static str, runner: &Runner) -> UiText {
+    UiText::plain(key)
+        .with("number", runner.goal_index() + 1)
+        .with("count", runner.task().expect.len())
+        .with("text", goal_text(runner))
 }
 
 fn goal_text(runner: &Runner) -> String {

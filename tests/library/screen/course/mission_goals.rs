@@ -1,13 +1,15 @@
 //! The goals of missions: how they are missed, reopened and saved.
 
 use crate::lesson::missions::released;
+use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open, solutions};
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, lab, words};
+use crate::screen::harness::{App, WIDE, lab, screen, words};
 use std::path::Path;
 use synod::i18n::Language;
 use synod::lesson::lesson;
+use synod::lesson::markup::plain;
 use synod::progress::record::Progress;
 use synod::tui::lesson::update;
 
@@ -174,16 +176,64 @@ fn the_second_ending_counts_if_it_comes_first() {
         let folder = tempfile::tempdir().unwrap();
         let window = || reopen(folder.path(), "paxos-adopt", "half-accepted");
         let mut app = window();
-        let goal = if kill.is_empty() { "Goal 1/3" } else { "Goal 3/3" };
+        let goal = if kill.is_empty() { "Goal 1/3" } else { "Other ending" };
         assert_shows(&mut app, &format!("space d d {kill} 2 k → 5 c enter →*2"), goal);
         assert_shows(&mut app, "→*2", ONE_ENDING);
 
         let mut app = window();
         assert_shows(&mut app, "", ONE_ENDING);
-        assert_shows(&mut app, "R", "Goal 1/3");
+        assert_shows(&mut app, "R", "Ending kept. Let exactly one acceptor");
         assert_shows(&mut app, "space 4 k d d 1 k 5 c enter →*3", "Solved!");
         assert_shows(&mut window(), "", "Solved!");
     }
+}
+
+/// Requires the row above the keys to have one of these texts with the whole goal. The explanation above it is the same
+/// once a node is selected, which ends any notice.
+#[track_caller]
+fn assert_takes_only_the_goals_row(app: &mut App, forms: [&str; 2]) {
+    let size = app.size;
+    let lower_rows =
+        |app: &mut App| Vec::from_iter(screen(app, size).lines().rev().skip(1).take(3).map(String::from));
+    let before = lower_rows(app);
+
+    let runner = &app.screens.lesson().unwrap().runner;
+    let goals = Vec::from_iter(runner.aims().iter().map(|(goal, _)| squeezed(&plain(goal).concat())));
+    assert!(goals.iter().any(|goal| squeezed(&before[0]).ends_with(goal)), "{before:?}");
+    assert!(forms.iter().any(|form| has_words_of(app.catalog().get(form), &before[0])), "{before:?}");
+
+    press(app, "1");
+    let after = lower_rows(app);
+    assert_eq!(before[1..], after[1..]);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_goals_row_says_that_the_other_ending_is_shown_and_then_that_it_is_kept() {
+    for (task, to_other_goal) in
+        [("half-accepted", "space k c enter d d → →"), ("mid-write", "d d 1 k →*3 c enter →")]
+    {
+        for (language, size) in Language::all().into_iter().flat_map(|it| [(it, NORMAL), (it, WIDE)]) {
+            let mut app = open(task, language);
+            app.size = size;
+
+            press(&mut app, to_other_goal);
+            assert_takes_only_the_goals_row(&mut app, ["mission.other-ending", "mission.other-ending-short"]);
+            press(&mut app, "→ R");
+            assert_takes_only_the_goals_row(&mut app, ["mission.ending-kept", "mission.ending-kept-short"]);
+        }
+    }
+}
+
+#[test]
+fn the_other_ending_is_announced_for_one_step_and_only_a_reached_one_is_kept() {
+    let mut app = open("half-accepted", Language::En);
+    assert_shows(&mut app, "space k c enter d d → →", "Other ending: Let just one node");
+    assert_shows(&mut app, "space", "Goal 3/3: Let just one node");
+    assert_shows(&mut app, "R", "Goal 1/3");
+    assert!(!words(&mut app, NORMAL).contains("kept"));
+    assert_shows(&mut app, "space k c enter d d →*3 R", "Ending kept. Let exactly one acceptor");
+    assert_shows(&mut app, "L", "目标 1/3");
 }
 
 #[test]

@@ -25,6 +25,7 @@ use synod::tui::lesson::update;
 
 mod by_hand;
 mod credit;
+mod own_cluster;
 
 /// The most presses of `H` that a win may take.
 const MAX_HINTS: usize = 50;
@@ -38,6 +39,8 @@ const MOVES: [&str; 5] = [
     "mission.offer-arrivals",
     "mission.offer-command",
 ];
+/// The ends of those offers.
+const ABOUT_CREDIT: [&str; 2] = ["mission.credit-at-stake", "mission.credit-lost"];
 const JUMP: &str = "mission.offer-back";
 
 /// A new window in the lab of a mission, with the progress in this folder.
@@ -61,7 +64,8 @@ fn ask(app: &mut App) -> Option<&'static str> {
     until_quiet(app);
     let seen = screen(app, NORMAL);
     let shows = |offer: &&str| has_words_of(app.catalog().get(offer), &seen);
-    if MOVES.iter().any(shows) { Some(MOVE) } else { Some(JUMP).filter(shows) }
+    let has_move = MOVES.iter().any(shows) && ABOUT_CREDIT.iter().any(shows);
+    if has_move { Some(MOVE) } else { Some(JUMP).filter(shows) }
 }
 
 /// Asks until a hint is an offer.

@@ -342,7 +342,8 @@ fn a_goal_asks_for_a_rewind_only_while_it_needs_one() {
         }
         assert!(seen.contains("Goal 2 reached. Press R to rewind"), "{seen}");
 
-        assert_shows(&mut app, "R", "Goal 3/3: ");
+        assert_shows(&mut app, "R", "Ending kept. ");
+        assert_shows(&mut app, "1", "Goal 3/3: ");
         assert_shows(&mut app, "→ →", "Press u to retry goal 3/3");
     }
 }

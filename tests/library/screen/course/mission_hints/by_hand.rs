@@ -24,7 +24,7 @@ const MAX_PHASES: usize = 30;
 
 /// How often a learner presses `→` before they ask again.
 #[derive(Clone, Copy, PartialEq)]
-enum Patience {
+pub(super) enum Patience {
     OnePhase,
     UntilAllArrive,
 }
@@ -100,7 +100,7 @@ fn names_move(app: &App, seen: &str, event: &Event, before: &Facts) -> bool {
 }
 
 /// Presses only `H` and the keys that its offers name, until the mission is solved. Returns the moves that were made.
-fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> Vec<Event> {
+pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> Vec<Event> {
     let mut moves = Vec::new();
     let mut offered_goals = BTreeSet::new();
     let mut jumps_by_ending = BTreeSet::new();
@@ -233,9 +233,12 @@ fn from_the_start_the_offers_have_the_faults_requests_and_timeouts_of_the_soluti
 #[test]
 fn an_offer_is_for_the_goal_on_the_screen_or_says_that_it_is_not() {
     // The shortest end of the solution elects n2 at once, which loses the $50 unless its copy arrives first.
-    for (drops, is_for_other_ending) in [("`:drop n1>n3` enter", false), ("d d", true)] {
+    for (keys, goal, is_for_other_ending) in [
+        ("`:drop n1>n3` enter 1 k", "Make a new leader apply the $50", false),
+        ("3 t 2 t", "Kill n1 before it confirms", true),
+    ] {
         let mut app = open("mid-write", Language::En);
-        assert_shows(&mut app, &format!("{drops} 1 k"), "Make a new leader apply the $50");
+        assert_shows(&mut app, keys, goal);
         ask_for_offer(&mut app);
 
         let seen = screen(&mut app, NORMAL);

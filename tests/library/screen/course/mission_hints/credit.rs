@@ -1,6 +1,7 @@
 //! A learner is told whenever a played move counts, and can start afresh.
 
-use super::{ACCEPT, REOPEN, REST, has_credit, play_parts, window};
+use super::{ACCEPT, REOPEN, REST, ask_for_offer, has_credit, play_parts, window};
+use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::course::lesson::NORMAL;
 use crate::screen::course::missions::{assert_shows, open};
 use crate::screen::driver::press;
@@ -8,7 +9,7 @@ use crate::screen::harness::{App, screen, words};
 use synod::i18n::Language;
 use synod::progress::record::Progress;
 
-const PLAYED_MOVE: &str = "This run has a move that synod played, so it earns no credit.";
+const PLAYED_MOVE: &str = "synod played a move in this run. To earn credit, undo it (u) or rewind (R).";
 const PLAYED_ENDING: &str = "The ending with synod’s moves earns no credit.";
 const AFRESH: &str = "R to start afresh";
 /// The endings of `mid-write`, after n1 was killed and from the start.
@@ -26,6 +27,39 @@ fn after(task: &str, parts: &[&str]) -> (String, bool) {
 fn assert_says(task: &str, parts: &[&str], wanted: &[&str], unwanted: &str) {
     let (seen, _) = after(task, parts);
     assert!(wanted.iter().all(|text| seen.contains(text)) && !seen.contains(unwanted), "{parts:?}\n{seen}");
+}
+
+#[test]
+fn an_offer_says_whether_the_credit_is_at_stake_or_already_lost() {
+    for language in Language::all() {
+        let mut app = open("one-down", language);
+        for (keys, is_lost) in [("", false), ("enter", true), ("u", false)] {
+            press(&mut app, keys);
+            ask_for_offer(&mut app);
+
+            let seen = screen(&mut app, NORMAL);
+            let says = |key| has_words_of(language.catalog().get(key), &seen);
+            assert_eq!(
+                [says("mission.credit-lost"), says("mission.credit-at-stake")],
+                [is_lost, !is_lost],
+                "{seen}"
+            );
+        }
+    }
+}
+
+#[test]
+fn of_two_runs_with_as_many_goals_the_one_without_a_played_move_is_kept() {
+    for parts in [["1 k u", ACCEPT, "u", REOPEN], [ACCEPT, "u", "1 k u", REOPEN]] {
+        assert_says("mid-write", &parts, &["Goal 2/3"], "credit");
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_played_ending_says_how_to_start_afresh() {
+    assert_says("mid-write", &[ACCEPT, SURVIVES], &["To start afresh, press R twice."], AFRESH);
+    assert_says("mid-write", &[ACCEPT, SURVIVES, "R R"], &["starts afresh", "Goal 1/3"], "credit");
 }
 
 #[test]
