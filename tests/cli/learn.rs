@@ -217,7 +217,7 @@ fn a_lesson_says_so_only_if_it_continues_from_other_nodes_than_the_learners() {
     let says_so = |input| {
         let done = synod("en", &["learn", "paxos-learn", "--plain", "--task", "riddle"], input);
         assert!(done.out.contains("Solved in"), "{}", done.out);
-        done.out.contains("continues from the reference solution")
+        done.out.contains("continues from synod’s solution")
     };
     assert!(says_so("deliver n2>n1,n2,n3 propose\ncrash n2\n"));
     assert!(!says_so("deliver n2>n3,n1 propose\ncrash n2\n"));

@@ -62,6 +62,7 @@ fn page_binding(state: &State, screen: &LessonScreen, code: KeyCode) -> Option<B
         }
         KeyCode::Right if can_turn_page => bind("keys.go-on", UiCommand::Continue),
         KeyCode::Right if screen.is_question() => bind("keys.answer", UiCommand::Continue),
+        KeyCode::PageDown if screen.awaits_mission() => bind("keys.skip", UiCommand::SkipPage),
         KeyCode::PageDown if !screen.is_last() => bind("keys.go-on", UiCommand::SkipPage),
 
         KeyCode::Char('H') if runner.offers_best() => bind(hint_label(screen), UiCommand::Hint),
@@ -173,7 +174,7 @@ pub(crate) fn lesson_footer_keys(screen: &LessonScreen, has_more_text: bool) -> 
         };
     }
     if screen.awaits_mission() {
-        return vec!["space", "←", "H"];
+        return vec!["space", "←", "H", "pgdn"];
     }
     if screen.awaits_action() {
         return exercise::footer_keys(screen, has_more_text);

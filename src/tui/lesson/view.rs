@@ -146,7 +146,7 @@ fn hide_unrevealed(rows: &mut [SheetRow], screen: &LessonScreen, revealed: usize
     }
 }
 
-/// Draws the first row: the title, a note if the run was rewound, and the position in the lesson.
+/// Draws the first row: the title, a note if the run was rewound or the learner is to act, and the position in the lesson.
 fn draw_title(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     let theme = painter.theme;
     let catalog = painter.catalog;
@@ -160,15 +160,21 @@ fn draw_title(painter: &mut Painter<'_>, area: Rect, screen: &LessonScreen) {
     }
 
     let progress_x = area.right().saturating_sub(width(&progress) as u16 + 1);
-    let note = if screen.rewound { format!("↶ {}   ", catalog.get("story.back")) } else { String::new() };
+    let (note, note_style) = if screen.rewound {
+        (format!("↶ {}   ", catalog.get("story.back")), theme.strong)
+    } else if screen.awaits_action() {
+        (format!("{}   ", catalog.get("exercise.your-turn")), theme.key)
+    } else {
+        (String::new(), theme.strong)
+    };
 
     let room = usize::from(progress_x).saturating_sub(TITLE_GAP + width(&note));
     let title = cut(&title, room, theme.glyphs.more);
     let title_style = if screen.is_retry() { theme.strong } else { theme.dim };
-    let title_end = painter.put(area, (1, area.y), &title, title_style);
+    painter.put(area, (1, area.y), &title, title_style);
 
-    if usize::from(title_end) + TITLE_GAP + width(&note) <= usize::from(progress_x) {
-        painter.put(area, (progress_x - width(&note) as u16, area.y), &note, theme.strong);
+    if room > 0 {
+        painter.put(area, (progress_x - width(&note) as u16, area.y), &note, note_style);
     }
     painter.put(area, (progress_x, area.y), &progress, theme.dim);
     painter.put(area, (progress_x, area.y), &reached, theme.accent.not_dim());

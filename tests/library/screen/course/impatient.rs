@@ -228,7 +228,7 @@ fn no_goal_is_ticked_by_a_forbidden_move_or_after_it() {
             "raft-election-restriction",
             "anyway",
             "1 r k 2 t →*6 3 t → →",
-            "○ n3 is the leader. (too late) ✗ n1",
+            "○ n3 is the leader. (true, but after the mistake) ✗ n1",
         ),
     ] {
         let mut state = open(id, task);

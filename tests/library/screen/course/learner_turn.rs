@@ -1,4 +1,4 @@
-//! In a learner's turn the footer has the keys that are needed.
+//! In a learner's turn the title row says so, and the footer has the keys that are needed.
 
 use crate::common::tier::sample;
 use crate::screen::course::lesson::{NORMAL, learn, screen};
@@ -68,4 +68,43 @@ fn the_footer_has_every_key_that_the_task_needs() {
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// Requires "Your turn" only in an open exercise, and `pgdn` only on the page of a mission.
+fn assert_marks_turn(id: &str, task: usize) {
+    let mut state = learn(id, task, "", Language::En);
+    let page = state.screens.lesson().unwrap();
+    let (is_exercise, is_mission) = (page.awaits_action(), page.awaits_mission());
+
+    for language in Language::all() {
+        state.language = language;
+        let rows = screen(&mut state, NORMAL);
+        let (title, foot) = (&rows[0], &rows[rows.len() - 1]);
+
+        let catalog = language.catalog();
+        assert_eq!(title.contains(catalog.get("exercise.your-turn")), is_exercise, "{id}: {title}");
+        let tiny_title = screen(&mut state, (40, 12)).remove(0);
+        assert_eq!(tiny_title.contains(catalog.get("exercise.your-turn")), is_exercise, "{id}: {tiny_title}");
+        assert!(!is_exercise || !title.contains('…'), "{id}: {title}");
+        assert_eq!(foot.contains(&format!("pgdn {}", catalog.get("keys.skip"))), is_mission, "{id}: {foot}");
+    }
+}
+
+#[test]
+fn an_exercise_says_that_it_is_your_turn_and_a_mission_how_to_skip_it() {
+    let lesson = synod::lesson::lesson("raft-replicate").unwrap();
+    for task in [Some(0), lesson.task("thief"), lesson.task("stop-writes")] {
+        assert_marks_turn("raft-replicate", task.unwrap());
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn every_exercise_and_mission_marks_the_learners_turn() {
+    for card in library() {
+        let lesson = card.lesson();
+        for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Act) {
+            assert_marks_turn(&card.id, index);
+        }
+    }
 }

@@ -21,12 +21,13 @@ use synod::tui::lesson::update::open;
 /// Returns what is wrong with a screen.
 pub type Check = fn(&State, &str) -> Option<String>;
 
-pub const CHECKS: [(&str, Check); 5] = [
+pub const CHECKS: [(&str, Check); 6] = [
     ("a promise is marked unless it was counted", misjudged_promise),
     ("the proposal is the highest unmarked report", ignored_report),
     ("a client's label never returns to an answered request", outdated_client),
     ("a side counts only running members", miscounted_side),
     ("no note cites a check that a bug has replaced", note_on_replaced_check),
+    ("a card that says “learned” names the learned value", unnamed_learned_value),
 ];
 
 /// The bugs with which a voter does not compare logs as Raft does.
@@ -227,6 +228,26 @@ fn note_on_replaced_check(app: &State, screen: &str) -> Option<String> {
         facts.config.secret || facts.broken.iter().any(|bug| LOG_COMPARISON_BUGS.contains(&bug.name));
     let mut notes = facts.nodes.iter().map(|node| UiText::plain("observed.denies").with("node", node.id));
     (is_replaced && notes.any(|note| is_shown(&note, app, screen))).then(|| "a note compares logs".into())
+}
+
+fn unnamed_learned_value(app: &State, screen: &str) -> Option<String> {
+    let facts = facts(app).filter(|facts| facts.twin.is_none() && app.screens.lab().is_none())?;
+    let rows: Vec<&str> = screen.lines().collect();
+
+    for node in &facts.nodes {
+        let title = format!("{} {}", node.id, app.catalog().get("diagram.knows"));
+        let Some(top) = rows.iter().position(|row| row.contains(&format!("╔{title}"))) else { continue };
+        let Some(Datum::Text(learned)) = node.field("decided") else { continue };
+
+        // Each earlier card with a double frame has two edges.
+        let (before, _) = rows[top].split_once(&format!("╔{title}"))?;
+        let part = 2 * before.matches('╔').count() + 1;
+        let mut lines = rows[top + 1..].iter().map_while(|row| row.split('║').nth(part));
+        if !lines.any(|line| line.contains(&*learned)) {
+            return Some(format!("{} has learned {learned}", node.id));
+        }
+    }
+    None
 }
 
 fn faults(app: &mut App) -> Vec<String> {

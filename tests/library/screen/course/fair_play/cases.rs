@@ -221,12 +221,33 @@ fn a_stray_move_after_the_win_unticks_no_goal() {
 #[test]
 fn a_goal_that_does_not_count_says_why() {
     for (place, keys, label) in [
-        ("kill-a-leader/successor", "5 t → →", "○ n5 is the leader. (too late)"),
+        ("kill-a-leader/successor", "5 t → →", "○ n5 is the leader. (true, but after the mistake)"),
         ("broken-random-leader/prevent", "space space", "still in flight. (reached the wrong way)"),
-        ("raft-replicate/thief", "→ →", "○ n1 has confirmed the deposit. (too late)"),
+        ("raft-replicate/thief", "→ →", "○ n1 has confirmed the deposit. (true, but after the mistake)"),
     ] {
         let player = after(place, keys);
         assert!(player.shows(label), "{}", player.screen);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_last_hint_of_figure_8_can_be_followed_from_a_near_win() {
+    for (language, hint) in [(Language::En, "Once n3 has your $50"), (Language::Zh, "等 n3 有了你的 50 元")]
+    {
+        let mut player = after_in(language, "raft-figure-8/goal", "1 t →*5 2 r t → → H H");
+        assert!(player.shows(hint), "{}", player.screen);
+        player.press("2 t → →");
+        assert!(player.page().is_reached(), "{}", player.screen);
+    }
+}
+
+#[test]
+fn a_card_names_a_learned_value_that_differs_from_the_accepted_one() {
+    for (language, label) in [(Language::En, "learned Kiki"), (Language::Zh, "已获知 Kiki")] {
+        let player = after_in(language, "paxos-four-messages/every-value", "5 c →*4");
+        assert_eq!(player.screen.matches(label).count(), 2, "{}", player.screen);
+        assert_fair(&player);
     }
 }
 
