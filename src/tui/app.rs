@@ -77,6 +77,8 @@ pub struct State {
     pub flow: Flow,
     /// The last click, unless a key was pressed since. A second click opens its target.
     pub clicked: Option<UiCommand>,
+    /// Whether the last input was a refused `c` or `x`, which users follow with `enter` out of habit.
+    pub ignores_enter: bool,
     pub settings: Settings,
     /// The learner's progress, loaded on first use.
     pub store: Option<ProgressStore>,
@@ -122,6 +124,7 @@ impl State {
             hit_map: HitMap::default(),
             flow: Flow::Continue,
             clicked: None,
+            ignores_enter: false,
             settings,
             store: None,
         }

@@ -30,6 +30,15 @@ const IN_UNIX_TERMINAL: bool = cfg!(unix) && !IN_BROWSER;
 
 /// Handles a key press.
 pub fn key(state: &mut State, key: KeyEvent) {
+    let follows_refusal = std::mem::take(&mut state.ignores_enter) && shows_refused_move(state);
+    if follows_refusal && key.code == KeyCode::Enter && key.modifiers.is_empty() {
+        // This is also the one `enter` that an exercise lets pass after such a key.
+        if let Some(screen) = state.screens.lesson_mut() {
+            screen.expects_enter = false;
+        }
+        return;
+    }
+
     state.notice = None;
     state.clicked = None;
 
@@ -73,6 +82,18 @@ pub fn key(state: &mut State, key: KeyEvent) {
             cancel_offer(state);
             unbound::answer(state, ascii_key);
         }
+    }
+
+    let usually_needs_enter = matches!(ascii_key.code, KeyCode::Char('c' | 'x')) && !has_control;
+    state.ignores_enter = usually_needs_enter && shows_refused_move(state);
+}
+
+/// Whether the lab or an exercise is on top, and says why a key did nothing.
+fn shows_refused_move(state: &State) -> bool {
+    match state.screens.top() {
+        Screen::Lab(lab) => lab.has_refused(),
+        Screen::Lesson(screen) => screen.is_exercise() && state.notice.is_some(),
+        _ => false,
     }
 }
 
@@ -172,6 +193,7 @@ pub fn paste(state: &mut State, text: &str) {
 
 /// Performs a command, whether it came from a key, a click or a button.
 pub fn perform(state: &mut State, command: UiCommand) {
+    state.ignores_enter = false;
     if !matches!(command, UiCommand::Action(Action::AcceptOffer) | UiCommand::Press(_)) {
         cancel_offer(state);
     }

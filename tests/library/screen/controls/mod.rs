@@ -15,6 +15,7 @@ mod new_run;
 mod palette;
 mod phases;
 mod playback;
+mod refused_keys;
 mod requests;
 mod saved_runs;
 mod separate_roles;

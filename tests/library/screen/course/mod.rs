@@ -22,7 +22,7 @@ mod page_subject;
 mod pages;
 mod placement;
 mod progress;
-mod shared_keys;
+pub mod shared_keys;
 mod shown_parts;
 mod stated_causes;
 pub mod true_labels;
