@@ -3,11 +3,13 @@
 use super::frame::{Frame, RawRun, Shown};
 use super::rule::Verdict;
 use super::user::User;
-use super::{Setting, trail, words};
+use super::{Setting, tracker, trail, words};
 use crate::screen::driver::press;
 use crate::screen::harness::{lab, render};
 use ratatui::buffer::Buffer;
 use ratatui::style::Style;
+use std::sync::Arc;
+use synod::model::overview::SlotsState;
 
 /// Overwrites every occurrence of an ASCII text.
 fn replace(buffer: &mut Buffer, old: &str, new: &str) {
@@ -58,4 +60,22 @@ fn a_dim_row_for_a_change_of_the_last_key_is_false() {
     let mut run = RawRun::new(lab(&app).session.history());
     run.follow(lab(&app).session.history());
     assert_eq!(trail::brightness_is_true(&Frame::new(&app, buffer, &run, &start)), Some(false));
+}
+
+#[test]
+fn a_ballot_that_awaits_lost_promises_is_false() {
+    for (state, is_true) in [(SlotsState::Beaten, true), (SlotsState::Waiting, false)] {
+        let mut app = User::after(Setting::large("paxos"), &[]).app;
+        press(&mut app, "→ d");
+        let before = Shown::by(lab(&app));
+        press(&mut app, "d");
+
+        let overview = Arc::make_mut(&mut app.screens.lab_mut().unwrap().cache.overview);
+        overview.rounds[0].slots.as_mut().unwrap().state = state;
+
+        let buffer = render(&mut app);
+        let mut run = RawRun::new(lab(&app).session.history());
+        run.follow(lab(&app).session.history());
+        assert_eq!(tracker::refusals_decide(&Frame::new(&app, buffer, &run, &before)), Some(is_true));
+    }
 }

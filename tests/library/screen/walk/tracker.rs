@@ -23,7 +23,11 @@ pub const RULES: &[Rule] = &[
     ),
     rule("Tracker: it goes back within one attempt", EVERYWHERE, never_goes_back),
     rule("Tracker: a round that has had a reply is still at its request", WITH_REFUSALS, replies_move_it_on),
-    rule("Tracker: it awaits a node that has refused, or gives up too early", WITH_REFUSALS, refusals_decide),
+    rule(
+        "Tracker: it awaits a reply that is refused or lost, or gives up too early",
+        WITH_REFUSALS,
+        refusals_decide,
+    ),
     rule("Tracker: Decide has a check mark while it is in flight", &[PAXOS, MULTI_PAXOS], decide_has_arrived),
     untidy("Tracker: a repair names only some of the nodes that reject", &[RAFT], repair_names_all),
     untidy(
@@ -235,8 +239,9 @@ fn replies_move_it_on(frame: &Frame<'_>) -> Verdict {
     each(answered, |Poll { round, .. }| round.current >= round.slots.as_ref().unwrap().phase)
 }
 
-/// A round that asks only once can also be lost in other ways. Refusing a resent proposal does not undo its acceptance.
-fn refusals_decide(frame: &Frame<'_>) -> Verdict {
+/// A round that asks only once also fails by lost messages, and an election has a rule of its own for that. Refusing a
+/// resent proposal does not undo its acceptance.
+pub fn refusals_decide(frame: &Frame<'_>) -> Verdict {
     let verdicts = polls(frame).filter_map(|Poll { round, requests, replies, accepted }| {
         let slots = round.slots.as_ref()?;
         let refused: NodeSet = replies.iter().filter(|it| is_refusal(**it)).map(|it| it.from()).collect();
@@ -255,8 +260,16 @@ fn refusals_decide(frame: &Frame<'_>) -> Verdict {
         let is_left = |voter: &NodeId| [busy, counted, accepted].iter().any(|nodes| nodes.contains(*voter));
         let has_lost_too_many = possible.iter().filter(is_left).count() < slots.groups[0].needed;
         let has_too_few = possible.len() < slots.groups[0].needed;
-        (is_beaten || !refused.is_empty())
-            .then_some(is_beaten == has_too_few || is_beaten && (is_election || has_lost_too_many))
+
+        let asks_once = match requests[0].kind().line {
+            "prevote" => true,
+            "prepare" => frame.lab.facts.profile.name != TWO_PHASE_COMMIT,
+            "propose" => frame.lab.facts.profile.name == PAXOS,
+            _ => false,
+        };
+        let is_lost = asks_once && has_lost_too_many;
+        (is_beaten || is_lost || !refused.is_empty())
+            .then_some(is_beaten == (has_too_few || is_lost) || is_beaten && is_election)
     });
     each(verdicts, |passes| passes)
 }
