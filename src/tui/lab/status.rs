@@ -13,7 +13,7 @@ use super::layout::LabLayout;
 use super::mission::{Offer, Stage};
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
-use super::{Notice, events, story};
+use super::{Lab, Notice, events, story};
 use crate::i18n::text_layout::{cut, width};
 use crate::model::clients::Contradiction;
 use crate::model::text::join;
@@ -123,9 +123,7 @@ impl StatusLine {
             let key = if lab.clock.playing { "status.playing" } else { "status.paused" };
             right.push((catalog.get(key).into(), theme.accent));
         }
-        // Branches are only a side effect of undoing, unless the user works with them or looks at them.
-        let names_branch = lab.panes.has_timeline() || (lab.uses_branches() && lab.mode.mission().is_none());
-        if squeeze < Squeeze::NoBranch && names_branch && lab.session.history().branches().len() > 1 {
+        if squeeze < Squeeze::NoBranch && lab.names_branches() && lab.session.history().branches().len() > 1 {
             right.push((cut(&lab.branch(), MAX_NAME_WIDTH, theme.glyphs.more).to_string(), theme.strong));
         }
         if squeeze < Squeeze::NoStep || (is_at_stop && squeeze < Squeeze::NoOptions) {
@@ -141,6 +139,14 @@ impl StatusLine {
     fn width(&self) -> usize {
         let texts = self.left.iter().chain(&self.right);
         texts.map(|(text, _)| width(text) + GAP).sum::<usize>() - GAP
+    }
+}
+
+impl Lab {
+    /// Whether the screen names branches. They are only a side effect of undoing, unless the user works with them or
+    /// looks at them.
+    pub(super) fn names_branches(&self) -> bool {
+        self.panes.has_timeline() || (self.uses_branches() && self.mode.mission().is_none())
     }
 }
 

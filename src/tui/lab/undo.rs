@@ -307,7 +307,8 @@ impl Lab {
         self.undo_stack.has_switched_branch |= !is_new;
         let had_future = history.branches()[left].tip != history.branch().from;
         if is_new && had_future && self.notice.is_none() {
-            self.notice = Some(Notice::Info(self.about_branch("notice.future-kept", left)));
+            let key = if self.names_branches() { "notice.future-kept" } else { "notice.future-kept-unnamed" };
+            self.notice = Some(Notice::Info(self.about_branch(key, left)));
         }
         self.undo_stack.branches = ShownBranches { previous: Some(left), ..ShownBranches::of(history) };
     }

@@ -6,7 +6,7 @@
 use super::experiments::node_hint;
 use crate::history::History;
 use crate::model::facts::Office;
-use crate::model::{Activity, Answer, Event, NodeFacts, NodeSet, UiText};
+use crate::model::{Activity, Answer, Event, NodeFacts, NodeId, NodeSet, UiText};
 use crate::protocol::news;
 use crate::tui::lab::Lab;
 
@@ -132,8 +132,8 @@ impl Lab {
             return None;
         }
 
-        if let Some(hint) = self.restart_one_of(uninformed.among(facts.down())) {
-            Some(hint)
+        if let Some(node) = self.node_to_restart(uninformed.among(facts.down())) {
+            Some(self.restart_hint(node, "hint.restart-first", "hint.select-restart-first"))
         } else if self.server().is_some() {
             Some(self.first_request_hint())
         } else if let Some(hint) = self.restart_one_of(facts.down()) {
@@ -180,9 +180,14 @@ impl Lab {
             && !facts.has_cuts()
     }
 
-    /// Suggests restarting one of these nodes, if possible the one that the footer offers.
+    /// One of these nodes, if possible the one that the footer offers to restart.
+    fn node_to_restart(&self, down: NodeSet) -> Option<NodeId> {
+        down.iter().min_by_key(|node| *node != self.restart_target())
+    }
+
+    /// Suggests restarting one of these nodes.
     fn restart_one_of(&self, down: NodeSet) -> Option<UiText> {
-        let node = down.iter().min_by_key(|node| *node != self.restart_target())?;
+        let node = self.node_to_restart(down)?;
         Some(self.restart_hint(node, "hint.restart", "hint.select-restart"))
     }
 

@@ -186,6 +186,16 @@ fn an_undone_phase_is_played_again_without_a_branch() {
 }
 
 #[test]
+fn the_old_future_has_a_name_only_where_the_status_line_has_one() {
+    for (keys, has_name) in [("", false), ("v [Timeline]", true), ("← 3 k B", true)] {
+        let mut app = home_lab("raft", &format!("→*3 {keys} ← 2 k"));
+        let seen = screen(&mut app, WIDE);
+        assert!(seen.contains("The former next steps are kept"), "{keys}\n{seen}");
+        assert_eq!(seen.contains("kept as “main”"), has_name, "{keys}\n{seen}");
+    }
+}
+
+#[test]
 fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "→ →");
@@ -193,12 +203,9 @@ fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
         press(&mut app, "← k");
         let new_future = place(&app);
 
-        assert!(
-            shown(&mut app).contains("are kept as “main”; press B to see them")
-                && !lab(&app).panes.has_timeline()
-        );
+        assert!(shown(&mut app).contains("are kept; press B to see them") && !lab(&app).panes.has_timeline());
         app.language = Language::Zh;
-        assert!(shown(&mut app).contains("保留在分支 main 中，按 B 查看"));
+        assert!(shown(&mut app).contains("仍然保留，按 B 查看"));
 
         press(&mut app, "B");
         assert_eq!(place(&app), old_future);

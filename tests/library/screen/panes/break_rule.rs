@@ -7,6 +7,8 @@ use crate::screen::driver::{labels, menu, press};
 use crate::screen::harness::{
     App, NARROW, WIDE, home_lab, lab, look_at, pass_quarters, screen, wait_for_failing_run, words,
 };
+use crate::screen::picture::busy_map::layout;
+use ratatui::layout::Rect;
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -123,6 +125,56 @@ fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_viola
         }
         assert!(2 * fitting > bugs.len(), "{}: {fitting}", entry.profile.name);
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_words_of_no_story_are_cut_at_80x24() {
+    let mut cut = Vec::new();
+    for entry in PROTOCOLS {
+        for featured in featured::of(entry.profile) {
+            let title = Language::En.catalog().get(&format!("bug.{}.title", featured.bug.name)).to_string();
+            let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
+
+            // `g` leads through the story and its replay without the bug, and then to the menu.
+            while app.screens.overlay().is_none() && lab(&app).story().is_some() {
+                cut.extend(cut_words(&mut app));
+                let step = lab(&app).facts.step;
+                while lab(&app).clock.playing && lab(&app).facts.step == step {
+                    pass_quarters(&mut app, 1);
+                }
+                if lab(&app).facts.step == step {
+                    press(&mut app, "g");
+                }
+            }
+            cut.extend(cut_words(&mut app));
+
+            // Single steps have other words than whole phases.
+            let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
+            while lab(&app).story().is_some() && lab(&app).session.history().has_future() {
+                press(&mut app, "space");
+                cut.extend(cut_words(&mut app));
+            }
+        }
+    }
+    cut.dedup();
+    assert!(cut.is_empty(), "{}", cut.join("\n"));
+}
+
+/// The screens at 80x24, of both languages, whose words end in an ellipsis.
+fn cut_words(app: &mut App) -> Vec<String> {
+    let mut cut = Vec::new();
+    for language in [Language::Zh, Language::En] {
+        app.language = language;
+        let shown = screen(app, NARROW);
+        let parts = layout(app, Rect::new(0, 0, NARROW.0, NARROW.1));
+        let rows: Vec<&str> = shown.lines().collect();
+        let mut words = [parts.violation, parts.explanation, parts.hint].into_iter().flat_map(Rect::rows);
+        if words.any(|row| rows[usize::from(row.y)].trim_end().ends_with('…')) {
+            cut.push(shown);
+        }
+    }
+    cut
 }
 
 #[test]

@@ -209,5 +209,5 @@ fn the_map_stays_until_it_is_switched_off() {
 #[test]
 fn idle_heartbeats_stay_on_the_lane_of_a_leader_between_two_close_ones() {
     let text = shown(&mut played("cluster raft nodes=3; timeout n2; settle", "→*3"));
-    assert!(text.contains("◷ heartbeat: no change"), "{text}");
+    assert!(text.contains("◷ heartbeats continue"), "{text}");
 }

@@ -65,8 +65,14 @@ const REQUESTS: [&str; 5] =
     ["phase.idle", "hint.write", "hint.select-write", "hint.propose", "hint.successor"];
 
 /// The advice to restart a voter.
-const RESTARTS: [&str; 4] =
-    ["hint.no-majority", "hint.select-no-majority", "hint.restart", "hint.select-restart"];
+const RESTARTS: [&str; 6] = [
+    "hint.no-majority",
+    "hint.select-no-majority",
+    "hint.restart",
+    "hint.select-restart",
+    "hint.restart-first",
+    "hint.select-restart-first",
+];
 
 /// The end of the notice, or else the hint.
 fn advice<'a>(frame: &Frame<'a>) -> Option<&'a UiText> {

@@ -1,7 +1,7 @@
 //! What the lab says after a key that a newcomer may have expected more of, and how it names the next one.
 
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, NARROW, WIDE, home_lab, lab, new_state, screen, until_quiet};
+use crate::screen::harness::{App, NARROW, WIDE, holds, home_lab, lab, new_state, screen, until_quiet};
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
@@ -99,7 +99,7 @@ fn the_header_names_a_branch_once_the_user_works_with_branches() {
 #[test]
 fn a_heartbeat_that_the_arrow_does_not_wait_for_has_no_countdown() {
     let mut app = from_home("↓ ↓ enter →*4 c enter → → 2 k 3 k 4 k c enter →*4");
-    assert_says(&mut app, NARROW, ["n1's heartbeats change nothing", "n1 的心跳不会带来变化"]);
+    assert_says(&mut app, NARROW, ["n1 keeps sending heartbeats", "n1 持续发送心跳"]);
     assert_says(&mut app, NARROW, ["Press r to restart n4.", "按 r 重启 n4。"]);
 
     press(&mut app, "r");
@@ -137,4 +137,24 @@ fn esc_is_labeled_home_only_if_it_leads_to_the_main_list() {
         let is_main_list = app.home.open.is_none() && app.home.filter.is_none();
         assert!(footer.contains(if is_main_list { "esc home" } else { "esc close" }), "{keys}: {footer}");
     }
+}
+
+#[test]
+fn an_acceptor_that_has_missed_the_decision_restarts_before_the_next_proposal() {
+    let mut app = from_home("↓ enter 1 k →*7");
+    assert_says(&mut app, NARROW, ["Press r to restart n1 before you propose.", "r 重启 n1，再提议。"]);
+}
+
+#[test]
+fn figure_8_names_its_panels_and_its_keys_lead_to_them() {
+    let start = "↓ ↓ enter N [Figure 8]";
+    let mut app = from_home(start);
+    assert_says(&mut app, NARROW, ["As in Figure 8 (c)", "如 Figure 8 (c) 所示"]);
+    assert_says(&mut app, NARROW, ["new write (e).", "(e)。"]);
+
+    while lab(&app).session.history().has_future() {
+        press(&mut app, "→");
+    }
+    assert_says(&mut app, NARROW, ["Figure 8 (d): n5 overwrote", "Figure 8 (d)：n5 覆盖了"]);
+    assert!(holds(&from_home(&format!("{start} c enter → →")), "n1.commit_index == 3"));
 }

@@ -52,6 +52,10 @@ fn experiment(name: &str) -> Option<Row> {
         "write" | "propose" => (NO_PREMISE, &[Request]),
         "kill" => (|claim| leads(claim.node("node")), &[Kill]),
         "restart" | "playing-restart" => (|claim| !claim.node("node").up, &[Restart]),
+        "restart-first" => (
+            |claim| !claim.node("node").up && !claim.node("node").field("decided").unwrap().is_truthy(),
+            &[Restart],
+        ),
         "restart-proposer" => (|claim| claim.node("node").field("decided").unwrap().is_truthy(), &[Kill]),
         "playing" | "kill-node" | "kill-acceptor" => (|claim| claim.node("node").up, &[Kill]),
         "compete" => {
