@@ -22,10 +22,10 @@
 use super::contents::connected_groups;
 use super::sequence::NodeEvent;
 use crate::account::event::Obstacle;
-use crate::account::{answers_heartbeat, is_refusal};
+use crate::account::{acknowledges_heartbeat, answers_heartbeat, belongs_to_heartbeat, is_refusal};
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, MomentId};
-use crate::model::{Activity, AnyEnvelope, Event, MAX_NODES, NodeId, NodeSet, Voters};
+use crate::model::{Activity, AnyEnvelope, Event, Facts, MAX_NODES, NodeId, NodeSet, Voters};
 use crate::protocol::news::{self, Qualifiers, hub, is_reply};
 use crate::sim::{Simulation, Step};
 use relevance::Futility;
@@ -147,6 +147,8 @@ struct Passage {
     is_aside: bool,
     /// Whether it is a watched reply to a heartbeat. In a row of other replies, it would pass for one of them.
     is_background: bool,
+    /// Whether it is such a reply, and was lost while its label in flight said so.
+    keeps_heartbeat_label: bool,
     /// Whether the message had a higher term than its receiver.
     is_ahead: bool,
     qualifiers: Qualifiers,
@@ -296,6 +298,10 @@ impl Trail {
 
         let placed = if let Some(mut passage) = Passage::of(step, cluster, timeline) {
             passage.is_background = is_watched && answers_heartbeat(&*passage.message, timeline);
+            passage.keeps_heartbeat_label = passage.is_background
+                && passage.end == End::Lost
+                && acknowledges_heartbeat(&*passage.message, timeline)
+                && has_foreground(&cluster.facts(), timeline);
             if self.wanted.binary_search(&moment).is_ok() {
                 passage.is_to_dead_node = false;
                 is_drawn = true;
@@ -506,6 +512,7 @@ impl Passage {
             is_sent_earlier: false,
             is_to_dead_node,
             is_background: false,
+            keeps_heartbeat_label: false,
             is_aside: is_to_dead_node && differs_from_live_ones(&*message, timeline),
             is_ahead: receiver.is_some_and(|receiver| message.epoch() > receiver.epoch),
             qualifiers,
@@ -544,4 +551,10 @@ fn are_alike(one: &dyn AnyEnvelope, other: &dyn AnyEnvelope) -> bool {
     one.kind() == other.kind()
         && hub(one) == hub(other)
         && news::have_same_contents(&one.fields(), &other.fields())
+}
+
+/// Whether a message can arrive that neither is a heartbeat nor acknowledges one.
+pub(crate) fn has_foreground(facts: &Facts, timeline: &Timeline<'_>) -> bool {
+    let mut arriving = facts.messages.iter().filter(|flight| facts.can_arrive(flight));
+    arriving.any(|flight| !belongs_to_heartbeat(flight.message(), timeline))
 }

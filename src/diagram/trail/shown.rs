@@ -27,6 +27,8 @@ pub struct TrailRow {
     pub arrows: Vec<TrailArrow>,
     pub(crate) marks: Vec<TrailMark>,
     pub(crate) qualifiers: Qualifiers,
+    /// Whether its messages are lost replies to heartbeats, and keep the label that said so in flight.
+    pub(crate) keeps_heartbeat_label: bool,
     /// The campaign that its messages belong to, and the color that the lab gives to it now.
     pub(super) candidacy: Option<Candidacy>,
     pub(crate) rival: Option<Rival>,
@@ -320,6 +322,7 @@ impl Trail {
             marks,
             candidacy: passages.clone().next().and_then(|passage| news::candidacy(&*passage.message)),
             rival: None,
+            keeps_heartbeat_label: passages.clone().any(|passage| passage.keeps_heartbeat_label),
             qualifiers: passages
                 .map(|passage| passage.qualifiers)
                 .fold(Qualifiers::default(), Qualifiers::or),

@@ -12,6 +12,8 @@ use crate::model::{NodeSet, Rule, UiText};
 pub struct Observation {
     /// The statement.
     pub text: UiText,
+    /// A less exact statement, for places that are too small for `text`.
+    pub(crate) fallback: Option<UiText>,
     /// Whether it is good or bad news.
     pub tone: Tone,
     /// The nodes that have what it is about. Empty if no node has it, as with a lost write.
@@ -20,6 +22,8 @@ pub struct Observation {
     pub position: Option<u64>,
     /// Whether it says that these nodes connect an earlier majority with a later round.
     pub(crate) is_overlap: bool,
+    /// Whether it points at each of its nodes, because it holds only for them together.
+    pub(crate) has_pointers: bool,
     /// The entry that it is about, if no log has that any more.
     pub(crate) lost_entry: Option<LostEntry>,
     /// The check by which it explains what a node has done, if it does.
@@ -40,10 +44,12 @@ impl Observation {
     pub(crate) fn fate(text: impl Into<UiText>, tone: Tone, nodes: NodeSet, position: u64) -> Observation {
         Observation {
             text: text.into(),
+            fallback: None,
             tone,
             nodes,
             position: Some(position),
             is_overlap: false,
+            has_pointers: false,
             lost_entry: None,
             check: None,
         }
@@ -52,6 +58,7 @@ impl Observation {
     /// Marks the nodes in which two majorities overlap. The text gets them as `names`.
     pub(crate) fn overlap(text: UiText, nodes: NodeSet, position: u64) -> Observation {
         let text = text.with("names", nodes);
-        Observation { is_overlap: true, ..Observation::fate(text, Tone::Neutral, nodes, position) }
+        let fate = Observation::fate(text, Tone::Neutral, nodes, position);
+        Observation { is_overlap: true, has_pointers: true, ..fate }
     }
 }

@@ -3,8 +3,8 @@
 use super::cache::{ShownTrail, map_show};
 use super::{Lab, map};
 use crate::account::{Effect, belongs_to_heartbeat};
-use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
+use crate::diagram::trail::{Trail, has_foreground};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::Facts;
@@ -22,13 +22,12 @@ pub(super) fn story_trail(history: &History, end: MomentId, marked_step: Option<
 /// The numbers of the heartbeats in flight and of the replies to them, unless no other message can arrive.
 pub(super) fn background_messages(history: &History, facts: &Facts) -> Vec<u64> {
     let timeline = Timeline::of(history);
-    let (heartbeats, others): (Vec<_>, Vec<_>) =
-        facts.messages.iter().partition(|flight| belongs_to_heartbeat(flight.message(), &timeline));
-
-    if !others.iter().any(|flight| facts.can_arrive(flight)) {
+    if !has_foreground(facts, &timeline) {
         return Vec::new();
     }
-    heartbeats.iter().map(|flight| flight.message().id().0).collect()
+
+    let heartbeats = facts.messages.iter().filter(|flight| belongs_to_heartbeat(flight.message(), &timeline));
+    heartbeats.map(|flight| flight.message().id().0).collect()
 }
 
 impl Lab {

@@ -15,12 +15,15 @@ use crate::model::overview::{Round, RoundKind, RoundState, SlotGroup, Slots, Slo
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
+use std::borrow::Cow;
 use std::cmp::Ordering;
 
 /// The width from which the lab uses long words. Below it, a word would grow and shrink from step to step.
 const LONG_WORD_COLUMNS: u16 = 98;
 /// The catalog keys for the two groups of slots in joint consensus.
 const GROUP_NAMES: [&str; 2] = ["tracker.old", "tracker.new"];
+/// The phase of a Raft entry in which its leader marks it committed. A reply to the client may follow.
+const COMMIT_PHASE: usize = 2;
 
 /// How much a row has given up in order to fit. Each step includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,6 +50,18 @@ const SQUEEZES: [Squeeze; 7] = [
     Squeeze::NoRemainder,
     Squeeze::NoNames,
 ];
+
+/// How a row words the last phases of a Raft entry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ending {
+    MarkAndReply,
+    Mark,
+    /// A finished round keeps its own last phase, if the row has left out the earlier ones.
+    LastPhase,
+}
+
+/// From the longest.
+const ENDINGS: [Ending; 3] = [Ending::MarkAndReply, Ending::Mark, Ending::LastPhase];
 
 /// Draws the rounds of the lab. Candidates and rivals have short titles, because their cards say the rest.
 pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round]) {
@@ -85,9 +100,13 @@ fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Sq
     let Painter { theme, catalog, .. } = *painter;
     let columns = usize::from(area.width);
 
+    let squeezes = SQUEEZES.into_iter().filter(|squeeze| *squeeze >= least);
+    let writers =
+        squeezes.flat_map(|squeeze| ENDINGS.map(|ending| Writer { theme, catalog, squeeze, titles, ending }));
+
     let mut lines = Vec::new();
-    for squeeze in SQUEEZES.into_iter().filter(|squeeze| *squeeze >= least) {
-        lines = Writer { theme, catalog, squeeze, titles }.lines(rounds, columns);
+    for writer in writers {
+        lines = writer.lines(rounds, columns);
         if lines.iter().all(|line| line.width() <= columns) {
             break;
         }
@@ -142,6 +161,7 @@ struct Writer<'a> {
     squeeze: Squeeze,
     /// The form of the titles while there is room.
     titles: Wording,
+    ending: Ending,
 }
 
 impl Writer<'_> {
@@ -159,7 +179,7 @@ impl Writer<'_> {
                 theme.candidate_text(round.hue, round.rival).bold()
             };
             let mut spans = vec![Span::styled(pad(title, title_width, theme.glyphs.more) + "  ", style)];
-            spans.extend(self.phases(round));
+            spans.extend(self.phases(&self.as_drawn(round)));
             lines.push(Line::from(spans));
         }
         lines
@@ -175,6 +195,26 @@ impl Writer<'_> {
         let shortened_at = if rounds.len() > 1 { Squeeze::NoNames } else { Squeeze::ShortWords };
         let titles = worded(if self.squeeze >= shortened_at { Wording::Short } else { self.titles });
         if titles.windows(2).any(|pair| pair[0] == pair[1]) { worded(Wording::Full) } else { titles }
+    }
+
+    /// Joins the last phases of an entry, which take one step. A phase “Commit” would still be ahead of an entry that a
+    /// majority has already committed.
+    fn as_drawn<'r>(&self, round: &'r Round) -> Cow<'r, Round> {
+        let keeps_last_phase = self.ending == Ending::LastPhase
+            && round.state == RoundState::Done
+            && self.squeeze >= Squeeze::NoEarlierPhases;
+        if keeps_last_phase || !matches!(round.kind, RoundKind::Entry(_)) {
+            return Cow::Borrowed(round);
+        }
+
+        let names_reply = self.ending == Ending::MarkAndReply && round.phases.len() > COMMIT_PHASE + 1;
+        let last_phase = if names_reply { "tracker.mark-and-reply" } else { "tracker.mark" };
+
+        let mut drawn = round.clone();
+        drawn.phases.truncate(COMMIT_PHASE);
+        drawn.phases.push(last_phase.into());
+        drawn.current = round.current.min(COMMIT_PHASE);
+        Cow::Owned(drawn)
     }
 
     fn format(&self, text: &UiText) -> String {

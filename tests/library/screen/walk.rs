@@ -14,6 +14,7 @@ use synod::i18n::Language;
 use user::{Fault, User};
 
 mod algorithm;
+mod ballots;
 mod cases;
 mod endings;
 mod findings;

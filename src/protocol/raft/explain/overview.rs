@@ -136,7 +136,7 @@ fn candidate_round(candidate: &Raft, mut tally: Tally, source: &Source<'_>) -> R
     tally.is_beaten = is_beaten;
 
     let mut round = new_election_round(candidate, term).at(REQUEST_VOTE_PHASE, None);
-    round.is_split_vote = is_beaten && is_split_vote(term, facts);
+    round.is_split_vote = is_beaten && is_split_vote(candidate, facts);
     let round = round.collecting(VOTES_PHASE, tally, source);
 
     match facts.newest_leader() {
@@ -148,12 +148,21 @@ fn candidate_round(candidate: &Raft, mut tally: Tally, source: &Source<'_>) -> R
     }
 }
 
-/// Whether a term has several candidates, none of which can win, and has had no leader.
-fn is_split_vote(term: u64, facts: &Facts) -> bool {
+/// Whether a majority has voted in a candidate's term, but none of its several candidates has won or can win.
+fn is_split_vote(candidate: &Raft, facts: &Facts) -> bool {
+    let term = candidate.term();
+    let voters = facts.config.all().filter(|node| terms(facts.safety()).has_voted(*node, term));
+    if !candidate.extensions.members.is_quorum(voters.collect()) || has_had_leader(term, facts) {
+        return false;
+    }
+
     let servers = facts.nodes.iter().map(|node| node.of::<Raft>());
     let mut candidates = servers.filter(|raft| raft.role == Role::Candidate && raft.term() == term);
-    let was_won = terms(facts.safety()).leaders.get(term).is_some_and(|leaders| !leaders.is_empty());
-    !was_won && candidates.clone().count() > 1 && !candidates.any(|candidate| can_still_win(candidate, facts))
+    candidates.clone().count() > 1 && !candidates.any(|candidate| can_still_win(candidate, facts))
+}
+
+fn has_had_leader(term: u64, facts: &Facts) -> bool {
+    terms(facts.safety()).leaders.get(term).is_some_and(|leaders| !leaders.is_empty())
 }
 
 /// The round of a leader's current entry, or of a later one that the screen explains. Until the leader has an entry of its

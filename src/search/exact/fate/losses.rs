@@ -85,7 +85,9 @@ fn loss(text: UiText, command: &str) -> Observation {
         tone: Tone::Bad,
         nodes: NodeSet::default(),
         position: None,
+        fallback: None,
         is_overlap: false,
+        has_pointers: false,
         lost_entry: None,
         check: None,
     }

@@ -215,7 +215,7 @@ pub(super) fn fan_of(row: &TrailRow) -> Fan<'_> {
         fate: Fate::Past(arrow.end),
         is_sent_earlier: arrow.is_sent_earlier,
         is_selected: false,
-        is_background: false,
+        is_background: row.keeps_heartbeat_label,
         rival: row.rival,
         likeness: Likeness::default(),
     });

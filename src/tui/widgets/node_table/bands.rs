@@ -271,6 +271,7 @@ fn draw_reply(
 }
 
 /// Connects the acceptances that chose a value with the same nodes' replies to a later ballot, and labels the lines.
+/// If a line would touch a reply to another ballot, there are no lines, and a sentence names the two ballots.
 fn draw_overlap(
     painter: &mut Painter<'_>,
     area: Rect,
@@ -278,9 +279,10 @@ fn draw_overlap(
     drawn: &[Drawn<'_>],
     cards: &[(NodeId, Rect)],
 ) {
-    let choice = drawn.iter().position(|drawn| drawn.band.is_first_choice);
+    let choice = drawn.iter().position(|drawn| overlap.text.value("earlier") == drawn.band.ballot.into());
     let later = drawn.iter().position(|drawn| Some(drawn.column.position) == overlap.position);
     let Some(bands) = choice.zip(later).and_then(|(choice, later)| drawn.get(choice..=later)) else { return };
+    let [_, between @ .., _] = bands else { return };
 
     // The lines cross the blank rows, and the empty parts of the titles.
     let mut crossed = Vec::new();
@@ -293,26 +295,43 @@ fn draw_overlap(
     let style = observations::style(overlap, painter.theme);
     let carriers = cards.iter().filter(|(node, _)| overlap.nodes.contains(*node));
     let lines: Vec<u16> = carriers.map(|(_, card)| card.x + card.width / 2).collect();
+
+    // The label belongs to the later ballot, so it stands in its title or just above it.
+    let later_row = crossed.last().map_or(0, |row| row.y);
+    let mut label_rows: Vec<Rect> = crossed.iter().copied().filter(|row| row.y + 1 >= later_row).collect();
+
+    let has_reply =
+        |drawn: &Drawn<'_>| overlap.nodes.iter().any(|node| drawn.column.tiles[node.index()].is_some());
+    if between.iter().any(has_reply) {
+        // Beside another ballot's replies, the sentence would be read as a part of its title.
+        label_rows.sort_by_key(|row| between.iter().any(|drawn| drawn.reply_row == row.y));
+        return draw_overlap_sentence(painter, &label_rows, overlap, lines.first().copied().unwrap_or(0));
+    }
+
+    // The lines also cross the ballots in between, or those would seem to be the earlier majority.
+    crossed.extend(between.iter().map(|drawn| Rect { y: drawn.reply_row, height: 1, ..area }));
     for row in &crossed {
         for &x in lines.iter().filter(|x| **x >= row.x) {
             painter.put(*row, (x, row.y), painter.theme.glyphs.commit_bar, style.not_italic());
         }
     }
-
-    // They also cross the ballots in between, or those would seem to be the earlier majority.
-    for between in bands.iter().take(bands.len() - 1).skip(1) {
-        for (node, card) in cards.iter().filter(|(node, _)| overlap.nodes.contains(*node)) {
-            if between.column.tiles[node.index()].is_none() {
-                let place = (card.x + card.width / 2, between.reply_row);
-                painter.put(area, place, painter.theme.glyphs.commit_bar, style.not_italic());
-            }
-        }
-    }
-
-    // The label belongs to the later ballot, so it stands in its title or just above it.
-    let later_row = crossed.last().map_or(0, |row| row.y);
-    if let Some(row) = crossed.iter().find(|row| row.y + 1 >= later_row) {
+    if let Some(row) = label_rows.first() {
         draw_overlap_label(painter, *row, overlap, &lines);
+    }
+}
+
+/// Names the nodes and both ballots in the first of these rows that has room, as near to the column `x` as possible.
+fn draw_overlap_sentence(painter: &mut Painter<'_>, rows: &[Rect], overlap: &Observation, x: u16) {
+    let text = UiText { key: "observed.in-both-ballots".into(), ..overlap.text.clone() };
+    let style = observations::style(overlap, painter.theme);
+
+    for wording in Wording::LONGEST_FIRST {
+        let sentence = format!(" {}", wording.format(&text, painter.catalog));
+        let columns = width(&sentence) as u16;
+        if let Some(row) = rows.iter().find(|row| row.width >= columns) {
+            painter.put(*row, (x.clamp(row.x, row.right() - columns), row.y), &sentence, style);
+            return;
+        }
     }
 }
 

@@ -4,6 +4,7 @@
 //!
 //! A remark must not be read as being about another entry. So it omits the index, slot or ballot only directly after its
 //! own tile in the last visible column. Anywhere else it names that, and stands beyond the last column if it can.
+//! The reason for a denied vote is about whole logs, and names no column.
 
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width, wrap};
@@ -81,7 +82,7 @@ struct Placed<'a> {
     observation: &'a Observation,
     block: Rect,
     lines: Vec<String>,
-    /// The rooms that begin with a pointer: before its text, and in the other rows that it is about.
+    /// The rooms that follow a pointer: before its text, and in the other rows that it is about.
     pointers: Vec<Rect>,
 }
 
@@ -99,7 +100,9 @@ impl Placed<'_> {
             painter.put(row, row.as_position(), line, style);
         }
         for room in &self.pointers {
-            painter.put(*room, room.as_position(), painter.theme.glyphs.pointer, style);
+            // It stands in the gap before the room, so that the text loses no column.
+            let gap = Rect { x: room.x - 1, width: room.width.min(1), ..*room };
+            painter.put(gap, gap.as_position(), painter.theme.glyphs.pointer, style);
         }
     }
 }
@@ -128,7 +131,8 @@ pub(super) fn draw_beside<'a>(
 
         // A short wording may lose the point, so the full one in the spare row is better.
         if let [only] = observations[..]
-            && width(&named(only, Wording::Full, grid, catalog)) + GAP <= spare_columns.into()
+            && let Some(text) = texts(only, Wording::Full, catalog).pop()
+            && width(&named(text, only, grid, catalog)) + GAP <= spare_columns.into()
         {
             break;
         }
@@ -145,17 +149,19 @@ fn find_room<'a>(
     catalog: &MessageCatalog,
 ) -> Option<Placed<'a>> {
     let own = margins.iter().filter(|margin| observation.nodes.contains(margin.node));
-    places.iter().find_map(|&Place { wording, site }| {
+    let mut attempts = places.iter().flat_map(|&Place { wording, site }| {
+        texts(observation, wording, catalog).into_iter().map(move |text| (text, site))
+    });
+    attempts.find_map(|(text, site)| {
         let text = match site {
-            Site::Adjoining => wording.format(&observation.text, catalog),
-            Site::BeyondGrid | Site::Anywhere => named(observation, wording, grid, catalog),
+            Site::Adjoining => text,
+            Site::BeyondGrid | Site::Anywhere => named(text, observation, grid, catalog),
         };
 
         let rooms: Vec<Rect> = own.clone().map(|margin| margin.room(site, observation.position)).collect();
-        let has_pointers = observation.is_overlap && site == Site::Adjoining;
-        let text_rooms: Vec<Rect> = rooms.iter().map(|room| indented(*room, has_pointers.into())).collect();
+        let (block, lines) = wrap_into(&text, &rooms)?;
 
-        let (block, lines) = wrap_into(&text, &text_rooms)?;
+        let has_pointers = observation.has_pointers && site == Site::Adjoining;
         Some(Placed { observation, block, lines, pointers: if has_pointers { rooms } else { Vec::new() } })
     })
 }
@@ -179,10 +185,19 @@ fn wrap_into(text: &str, rows: &[Rect]) -> Option<(Rect, Vec<String>)> {
     })
 }
 
-/// An observation with the name of its column. One without a column names its request itself.
-fn named(observation: &Observation, wording: Wording, grid: &Grid, catalog: &MessageCatalog) -> String {
-    let text = wording.format(&observation.text, catalog);
-    match observation.position {
+/// The ways to say an observation in one wording, from the most exact.
+fn texts(observation: &Observation, wording: Wording, catalog: &MessageCatalog) -> Vec<String> {
+    let texts = match (&observation.fallback, wording) {
+        (None, _) => vec![&observation.text],
+        (Some(fallback), Wording::Full) => vec![&observation.text, fallback],
+        (Some(fallback), Wording::Short) => vec![fallback],
+    };
+    texts.into_iter().map(|text| wording.format(text, catalog)).collect()
+}
+
+/// An observation's text with the name of its column, unless it names its request itself or explains a node's check.
+fn named(text: String, observation: &Observation, grid: &Grid, catalog: &MessageCatalog) -> String {
+    match observation.position.filter(|_| observation.check.is_none()) {
         Some(position) => with_column(text, position, observation.nodes, grid, catalog),
         None => text,
     }
@@ -228,12 +243,12 @@ pub(super) fn draw_below(
     observations: &[&Observation],
 ) -> u16 {
     let Painter { theme, catalog, .. } = *painter;
-    let forms: Vec<[String; 2]> = observations
-        .iter()
-        .map(|observation| {
-            Wording::LONGEST_FIRST.map(|wording| text_below(observation, wording, grid, theme, catalog))
-        })
-        .collect();
+    let forms = |observation: &Observation, wording| -> Vec<String> {
+        let texts = texts(observation, wording, catalog).into_iter();
+        texts.map(|text| text_below(text, observation, grid, theme, catalog)).collect()
+    };
+    let shortest: Vec<String> =
+        observations.iter().flat_map(|observation| forms(observation, Wording::Short)).collect();
 
     let mut x = row.x + 1;
     for (index, observation) in observations.iter().enumerate() {
@@ -242,13 +257,10 @@ pub(super) fn draw_below(
         let room = free.saturating_sub(if remaining > 1 { COUNT_WIDTH } else { 0 });
 
         // The full wording may take its share of the row, or all that the later ones leave.
-        let [full, short] = &forms[index];
-        let later: usize = forms[index + 1..].iter().map(|[_, short]| GAP + width(short)).sum();
-        let text = if width(full) <= (room / remaining).max(free.saturating_sub(later).min(room)) {
-            full
-        } else {
-            short
-        };
+        let later: usize = shortest[index + 1..].iter().map(|short| GAP + width(short)).sum();
+        let share = (room / remaining).max(free.saturating_sub(later).min(room));
+        let full = forms(observation, Wording::Full).into_iter().find(|text| width(text) <= share);
+        let text = full.as_ref().unwrap_or(&shortest[index]);
         if width(text) > room && index > 0 {
             return put_apart(painter, row, x + 1 - GAP as u16, &format!("+{remaining}"), theme.strong);
         }
@@ -258,15 +270,15 @@ pub(super) fn draw_below(
     x
 }
 
-/// An observation that stands apart from its rows.
+/// The text of an observation that stands apart from its rows.
 fn text_below(
+    text: String,
     observation: &Observation,
-    wording: Wording,
     grid: &Grid,
     theme: Theme,
     catalog: &MessageCatalog,
 ) -> String {
-    let text = named(observation, wording, grid, catalog);
+    let text = named(text, observation, grid, catalog);
     let names_its_nodes = observation.nodes.iter().all(|node| text.contains(node.name()));
     let is_about_nodes = observation.text.value("names") != Datum::Nothing;
     if is_about_nodes && !names_its_nodes {

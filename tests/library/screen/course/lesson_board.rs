@@ -142,7 +142,7 @@ fn a_lost_message_does_not_look_like_one_in_flight() {
 fn commits_and_timers_appear_when_they_are_taught() {
     let (early, late) =
         (text("raft-replicate", "entry", "", NORMAL), text("raft-replicate", "news", "", NORMAL));
-    for part in ["commitIndex", "✓", "Replicate ▸ Commit"] {
+    for part in ["commitIndex", "✓", "Replicate ▸ Mark committed"] {
         assert!(!early.contains(part) && late.contains(part), "{part}\n{early}\n{late}");
     }
     assert_eq!(text("raft-split-vote", "timers", "", NORMAL).matches(" ms").count(), 5);

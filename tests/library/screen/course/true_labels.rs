@@ -226,7 +226,9 @@ fn note_on_replaced_check(app: &State, screen: &str) -> Option<String> {
     // A secret bug may be any of them.
     let is_replaced =
         facts.config.secret || facts.broken.iter().any(|bug| LOG_COMPARISON_BUGS.contains(&bug.name));
-    let mut notes = facts.nodes.iter().map(|node| UiText::plain("observed.denies").with("node", node.id));
+    let keys = ["observed.denies", "observed.denies-term", "observed.denies-length", "observed.denies-empty"];
+    let mut notes =
+        facts.nodes.iter().flat_map(|node| keys.map(|key| UiText::plain(key).with("node", node.id)));
     (is_replaced && notes.any(|note| is_shown(&note, app, screen))).then(|| "a note compares logs".into())
 }
 

@@ -54,8 +54,8 @@ fn each_fate_stands_once_beside_its_entry() {
         &[
             "Log index 1 index 2 index 3 index 4 index 5 ✓ known committed\n",
             "t1 x=5 ✗ can never commit\n",
-            "t2 x=6 committed, but no\n",
-            "t2 x=6 node knows it\n",
+            "t2 x=6 ◂ committed, but no\n",
+            "t2 x=6 ◂ node knows it\n",
         ],
     );
 }
@@ -63,7 +63,7 @@ fn each_fate_stands_once_beside_its_entry() {
 #[test]
 fn an_entry_that_its_own_leader_replicated_stays_committed_under_the_next() {
     let script = format!("{ELECTED}; write n1 x=1; kill n1; settle; timeout n2; settle");
-    assert_shows_once(&script, &["t1 x=1 committed, but no node knows it"]);
+    assert_shows_once(&script, &["t1 x=1 ◂ committed, but no node knows it"]);
     assert!(!seen_at(&script, (150, 42)).contains("may still commit"));
 }
 
@@ -115,7 +115,29 @@ fn columns_show_only_what_the_cards_do_not() {
 fn the_voters_with_a_committed_entry_are_marked() {
     let script =
         format!("{ELECTED}; kill n4,n5; write n1 x=1; settle; kill n1,n2; restart n4,n5; timeout n5; settle");
-    assert_shows_once(&script, &["n3 t1 x=1 ◂ no vote for n5, which lacks this entry"]);
+    assert_shows_once(&script, &["n3 t1 x=1 ◂ no vote: n5's log is empty"]);
+}
+
+#[test]
+fn a_denied_vote_has_the_reason_that_all_its_voters_share() {
+    // n5 has the entry of term 1, but misses x=2.
+    let behind = format!("{ELECTED}; write n1 x=1; settle; kill n5");
+    let same_term = format!("{behind}; write n1 x=2; settle");
+    let later_term = format!("{behind}; timeout n2; settle; write n2 x=2; settle");
+    let mixed = format!("{same_term}; kill n4; timeout n2; settle; write n2 x=3; settle; restart n4");
+    let stands = "restart n5; timeout n5; settle; timeout n5; settle";
+
+    let shorter_log = "no vote: n5's last entry has the same term, but its log is shorter";
+    for (script, size, reason) in [
+        (&same_term, WIDE, shorter_log),
+        (&later_term, NARROW, "no vote: n5's last entry has an older term"),
+        (&mixed, NARROW, "no vote: n5's last entry is older"),
+        // One voter has too little room for the exact reason.
+        (&format!("{same_term}; kill n1,n2,n3"), (70, 24), "no vote: n5's last entry is older"),
+    ] {
+        let seen = seen_at(&format!("{script}; {stands}"), size);
+        assert!(seen.contains(reason) && !seen.contains(": no vote"), "{reason}\n{seen}");
+    }
 }
 
 #[test]
@@ -149,7 +171,7 @@ fn nine_nodes_have_a_column_for_each_ballot() {
         &[
             "n6 2.n9 X in 1.n1 – accepted X reported X ◂",
             "n7 2.n9 X in 1.n1 – accepted X reporting X",
-            "in both",
+            "both majorities",
             "1.n1: X",
         ],
     );
@@ -341,7 +363,9 @@ fn ballots_with_bands(app: &mut App, size: (u16, u16)) -> Vec<String> {
     let text = screen(app, size);
     let table = layout(app, Rect::new(0, 0, size.0, size.1)).table;
 
-    let words = text.lines().skip(table.y.into()).take(table.height.into()).flat_map(|row| row.split(' '));
+    let rows = text.lines().skip(table.y.into()).take(table.height.into());
+    // The sentence about two majorities may name their ballots.
+    let words = rows.flat_map(|row| row.split(' ').take_while(|word| *word != "both"));
     words.filter(|word| word.contains(".n")).map(String::from).collect()
 }
 

@@ -37,7 +37,17 @@ fn a_remark_about_an_earlier_entry_names_it_and_stands_beyond_the_last_column() 
 #[test]
 fn a_remark_directly_after_its_entry_in_the_last_column_needs_no_name() {
     let mut state = from_home("↓ ↓ enter →*4 c enter →", NARROW, Language::En);
-    heading_and_row(&mut state, NARROW, "index 1", "t1 x=1     committed, but no node knows it");
+    heading_and_row(&mut state, NARROW, "index 1", "t1 x=1   ◂ committed, but no node knows it");
+}
+
+#[test]
+fn the_remark_about_an_unknown_commit_points_at_every_copy() {
+    for language in [Language::En, Language::Zh] {
+        let rows = screen(&mut from_home("↓ ↓ enter →*4 5 k c enter →", NARROW, language), NARROW);
+        let pointed_at: Vec<&str> =
+            rows.iter().filter(|row| row.contains('◂')).map(|row| &row[1..3]).collect();
+        assert_eq!(pointed_at, ["n1", "n2", "n3", "n4"], "{}", rows.join("\n"));
+    }
 }
 
 #[test]

@@ -184,3 +184,34 @@ fn phases_that_a_bug_has_skipped_are_left_out() {
         assert!(row.starts_with("1.n4 Propose X"), "{row}");
     }
 }
+
+#[test]
+fn an_entry_ends_with_the_leaders_mark_and_names_the_reply_where_that_fits() {
+    let mut app = home_lab("raft", "→*4 c enter →");
+    assert!(tracker(&mut app).ends_with("awaits 2 acks ▸ Mark committed"));
+    assert!(words(&mut app, WIDE).contains("awaits 2 acks ▸ Mark committed and reply"));
+
+    let phases: Vec<&str> = lab(&app).tracked_round().unwrap().phases.iter().map(|it| &*it.key).collect();
+    assert_eq!(phases, ["tracker.append", "tracker.replicate", "tracker.commit", "tracker.reply"]);
+
+    press(&mut app, "→");
+    assert!(tracker(&mut app).ends_with("▸ Mark committed and reply ✓"));
+    assert!(words(&mut app, (40, 12)).contains("▸ Reply ✓"));
+
+    let mut without_client = played("cluster raft nodes=3 option=leader_noop=on; timeout n1; settle", "");
+    assert!(tracker(&mut without_client).ends_with("▸ Mark committed ✓"));
+}
+
+#[test]
+fn a_vote_is_split_only_if_a_majority_has_voted_whether_or_not_it_still_runs() {
+    let rivals = "cluster raft nodes=5; timeout n1; timeout n2";
+    let losses = "drop n1>n4; drop n1>n5; drop n2>n3; drop n2>n4; drop n2>n5";
+    for (script, verdict) in [
+        (format!("{rivals}; {losses}; drop n1>n3; settle"), "cannot win"),
+        (format!("{rivals}; {losses}; settle"), "split vote"),
+        (format!("{rivals}; {losses}; settle; kill n3"), "split vote"),
+    ] {
+        let tracker = tracker(&mut played(&script, ""));
+        assert!(tracker.contains(verdict), "{script}\n{tracker}");
+    }
+}

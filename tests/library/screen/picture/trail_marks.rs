@@ -186,3 +186,23 @@ fn the_page_that_forces_a_configuration_has_room_for_its_labels() {
     assert!(side_with('⊕', &shown).contains("restarted, timeout"), "{shown}");
     assert!(side_with('■', &shown).contains("members forced to n3"), "{shown}");
 }
+
+#[test]
+fn a_dropped_reply_keeps_the_name_that_it_had_in_flight() {
+    // Among other messages, the reply to a heartbeat has a name of its own.
+    let cases = [("→*3 c enter →", true), ("→*4 c enter →", false), ("→*3 space*4", false)];
+    for ((keys, is_named), language) in
+        cases.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)])
+    {
+        let mut app = home_lab("raft", &format!("{keys} d"));
+        app.language = language;
+
+        let seen = screen(&mut app, WIDE);
+        let lost = seen.lines().find(|row| row.contains('╳')).unwrap();
+        assert_eq!(
+            lost.contains(language.catalog().get("lanes.heartbeat-reply")),
+            is_named,
+            "{keys}\n{seen}"
+        );
+    }
+}

@@ -76,6 +76,17 @@ fn check_free_play(protocol: &str, flags: &str, size: (u16, u16), run: &str) {
 }
 
 #[test]
+fn a_bar_does_not_hang_from_a_ballot_between_its_two() {
+    let run = "1 k,→,→,→,→,→,→,r,5 c,→,→,3 k,→,→,→,→,r,2 k,4 k,r,c,→,→";
+    check_free_play("paxos", "--nodes 5 --option acceptors=3", (120, 36), run);
+}
+
+#[test]
+fn two_candidates_without_other_voters_have_no_split_vote() {
+    check_free_play("raft", "--nodes 5", NARROW, "3 k,4 k,5 k,1 t,2 t,→,→,→");
+}
+
+#[test]
 fn a_denied_vote_keeps_its_election_in_the_tracker() {
     let flags = "--nodes 3 --seed 848 --option prevote=on --option check_quorum=on";
     let run = "space,→,→,space,→,→,→,→,→,→,→,→,c,c,c,1 k,k,→,→,→,1 r,→,→,→,3 t,→,→,1 k,k";

@@ -3,8 +3,9 @@
 use super::frame::{Frame, argument, has_key, is_refusal, named};
 use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule, untidy};
 use super::tracker::tracked;
+use ratatui::layout::Rect;
 use synod::model::overview::{Round, RoundState, SlotsState};
-use synod::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet};
+use synod::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
     rule("Tracker: a ballot's phase is not that of its own messages", &[PAXOS], |frame| {
@@ -14,6 +15,12 @@ pub const RULES: &[Rule] = &[
         each(ballots(frame), |round| shows_dead_owner(round, frame))
     }),
     rule("Tracker: a lost election awaits votes, or an open one cannot win", &[RAFT], elections_are_judged),
+    rule("Tracker: a minority has voted, and it says “split vote”", &[RAFT], split_votes_have_a_majority),
+    rule(
+        "Tracker: “Commit” is ahead of an entry, although a majority commits it",
+        &[RAFT],
+        entries_are_only_marked,
+    ),
     rule("Tracker: the words count on an election that cannot be won", &[RAFT], words_agree_on_election),
     rule("Tracker: a ballot whose Decide has reached everyone has no check mark", &[PAXOS], |frame| {
         each(ballots(frame).filter(|round| has_told_all(round, frame)), |round| {
@@ -126,6 +133,40 @@ fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
             _ => true,
         }
     })
+}
+
+/// Each round in the tracker, with its row.
+fn rows<'a>(frame: &Frame<'a>) -> impl Iterator<Item = (&'a Round, Rect)> + use<'a> {
+    let area = frame.layout.tracker;
+    frame.lab.tracked_rounds(area.height).into_iter().zip(area.rows())
+}
+
+/// A candidate votes for itself. Every other vote is a reply, even if that is lost or its sender is down.
+fn split_votes_have_a_majority(frame: &Frame<'_>) -> Verdict {
+    let is_beaten =
+        |round: &Round| round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Beaten);
+    let lacks_majority = |round: &Round| {
+        let is_vote = |message: &&dyn AnyEnvelope| {
+            ["vote", "vote-reply"].contains(&message.kind().line)
+                && !is_refusal(*message)
+                && argument(&round.title, "term") == message.epoch().into()
+        };
+        let voters: NodeSet = frame.sent().filter(is_vote).map(|vote| vote.from()).collect();
+        let members = frame.voters_of(round.node.unwrap());
+        2 * voters.among(members).len() <= members.len()
+    };
+
+    let elections = rows(frame).filter(|(round, _)| has_key(&round.title, "tracker.election-of"));
+    let hopeless = elections.filter(|(round, _)| is_beaten(round) && lacks_majority(round));
+    each(hopeless, |(_, row)| !frame.shows(row, &UiText::plain("tracker.split-vote")))
+}
+
+/// The table may call an entry committed while its leader still waits, so the phase ahead is only the leader's mark.
+fn entries_are_only_marked(frame: &Frame<'_>) -> Verdict {
+    let commit = format!("▸ {}", frame.app.catalog().get("tracker.commit"));
+    let entries = rows(frame)
+        .filter(|(round, _)| has_key(&round.phases[0], "tracker.append") && round.state != RoundState::Done);
+    each(entries, |(_, row)| !frame.text(row).contains(&commit))
 }
 
 fn words_agree_on_election(frame: &Frame<'_>) -> Verdict {

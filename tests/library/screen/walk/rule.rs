@@ -4,7 +4,7 @@
 //! when the screen changes. It takes its wording from the catalog, with [`Frame::shows`] or [`super::frame::has_key`].
 
 use super::frame::Frame;
-use super::{algorithm, endings, hints, omissions, rounds, status, tracker, trail, words};
+use super::{algorithm, ballots, endings, hints, omissions, rounds, status, tracker, trail, words};
 use crate::common::seeds::Kind;
 
 pub const RAFT: &str = "raft";
@@ -62,6 +62,7 @@ pub fn chosen() -> impl Iterator<Item = &'static Rule> {
         endings::RULES,
         tracker::RULES,
         rounds::RULES,
+        ballots::RULES,
         status::RULES,
         hints::RULES,
     ]

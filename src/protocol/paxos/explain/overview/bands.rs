@@ -143,6 +143,6 @@ fn overlap(
     let in_both = reporters.among(owner.promises).among(choice.acceptors);
     let supporters = owner.promises.or(ballots(source.facts.safety()).voters(later));
     let is_whole = in_both == supporters.among(choice.acceptors);
-    (is_whole && !in_both.is_empty())
-        .then(|| Observation::overlap("observed.in-both".into(), in_both, position))
+    let text = UiText::plain("observed.in-both").with("earlier", choice.ballot).with("later", later);
+    (is_whole && !in_both.is_empty()).then(|| Observation::overlap(text, in_both, position))
 }

@@ -1,6 +1,7 @@
 //! What is true of Raft's logs although no server knows it: which entries are committed, which only look so, and which
 //! keep a candidate from winning.
 
+use super::has_had_leader;
 use crate::model::overview::{Observation, Source, Tone};
 use crate::model::{Facts, Log, NodeSet, UiText};
 use crate::protocol::raft::explain::safety_history::{committed_log, has_conflicting_commits};
@@ -35,10 +36,32 @@ fn denied_votes(source: &Source<'_>) -> Option<Observation> {
             ahead.filter(|voter| has_denied_for_log(voter, candidate, source)).collect();
 
         let index = deniers.iter().map(|voter| committed_in(voter)).min()?;
-        let text = UiText::plain("observed.denies").with("node", candidate.id);
-        let overlap = Observation::overlap(text, deniers.iter().map(|voter| voter.id).collect(), index);
-        Some(Observation { check: Some(&UP_TO_DATE), ..overlap })
+        let nodes = deniers.iter().map(|voter| voter.id).collect();
+        let text = |key| UiText::plain(key).with("node", candidate.id);
+
+        let reason = text(reason_for_denial(candidate, &deniers, facts));
+        let fallback = (candidate.last_index() > 0).then(|| text("observed.denies"));
+        Some(Observation { fallback, check: Some(&UP_TO_DATE), ..Observation::overlap(reason, nodes, index) })
     })
+}
+
+/// The catalog key for what all these voters have found when they compared a candidate's log with theirs.
+fn reason_for_denial(candidate: &Raft, voters: &[&Raft], facts: &Facts) -> &'static str {
+    let last_term = candidate.disk.log.last_term();
+    let ties = voters.iter().filter(|voter| voter.disk.log.last_term() == last_term).count();
+
+    if candidate.last_index() == 0 {
+        "observed.denies-empty"
+    } else if has_had_leader(candidate.term(), facts) {
+        // That leader may have changed their logs since.
+        "observed.denies"
+    } else if ties == 0 {
+        "observed.denies-term"
+    } else if ties == voters.len() {
+        "observed.denies-length"
+    } else {
+        "observed.denies"
+    }
 }
 
 /// Whether a voter has denied a candidate a vote that it was free to give.
@@ -69,7 +92,8 @@ fn unknown_commit(facts: &Facts) -> Option<Observation> {
         return None;
     }
     let holders = holders(committed, index, facts);
-    (!holders.is_empty()).then(|| Observation::fate("observed.committed", Tone::Good, holders, index))
+    let fate = Observation::fate("observed.committed", Tone::Good, holders, index);
+    (!holders.is_empty()).then_some(Observation { has_pointers: true, ..fate })
 }
 
 /// The last entry that a majority has, if it is not committed because a later leader made some of the copies (§5.4.2).

@@ -103,7 +103,9 @@ fn remarks_belong_to_their_columns(picture: &Picture<'_>) -> Verdict {
         let start = forms.filter_map(|form| margins.find(&without_blanks(&form))).min()?;
         Some((observation.position?, &margins[..start]))
     };
-    each(grid(picture).observations.iter().filter_map(text_before), |(position, before)| {
+    // The reason for a denied vote is about whole logs.
+    let remarks = grid(picture).observations.iter().filter(|it| !it.text.key.starts_with("observed.denies"));
+    each(remarks.filter_map(text_before), |(position, before)| {
         let Some(name) = before.strip_suffix([':', '：']) else { return position == last_shown.position };
         let name = name.rsplit_once('(').filter(|_| name.ends_with(')')).map_or(name, |(name, _)| name);
         let column = columns().find(|column| column.position == position);

@@ -18,6 +18,13 @@ pub fn texts(grid: &Grid) -> Vec<UiText> {
     };
 
     let mut texts: Vec<UiText> = grid.observations.iter().map(in_context).collect();
+    // Where such a reason does not fit, the general one takes its place.
+    let reasons =
+        texts.iter().filter(|text| ["observed.denies-term", "observed.denies-length"].contains(&&*text.key));
+    let general: Vec<UiText> =
+        reasons.map(|text| UiText { key: "observed.denies".into(), ..text.clone() }).collect();
+    texts.extend(general);
+
     for column in &grid.columns {
         let Some(band) = &column.band else { continue };
         texts.extend(band.outcome.iter().map(in_context));
@@ -58,19 +65,46 @@ fn entry(name: &str) -> Option<Check> {
         // The tests of fates find a run that commits it.
         "may-commit" => |claim| !is_committed(claim) && is_unknown(claim),
         "doomed" => |claim| claim.each(|node| claim.raw.is_doomed(node, last_index(node))),
-        "denies" => |claim| {
-            let candidate = claim.node("node");
-            let has_denied = |voter: &NodeFacts| {
-                let mut replies =
-                    claim.raw.sent().filter(|it| it.from() == voter.id && it.to() == candidate.id);
-                replies
-                    .any(|it| it.epoch() == candidate.epoch && it.field("vote_granted") == Some(false.into()))
-            };
-            let has_more = |voter: &NodeFacts| super::raw::common(voter, candidate) < claim.number("index");
-            is_committed(claim) && claim.each(|voter| has_denied(voter) && has_more(voter))
+        "denies" => |claim| have_denied(claim, |own, candidate| candidate.index > 0 && own > candidate),
+        "denies-term" => {
+            |claim| have_denied(claim, |own, candidate| candidate.index > 0 && own.term > candidate.term)
+        }
+        "denies-length" => |claim| {
+            have_denied(claim, |own, candidate| own.term == candidate.term && own.index > candidate.index)
         },
+        "denies-empty" => |claim| have_denied(claim, |own, candidate| own.index > 0 && candidate.index == 0),
         _ => return None,
     })
+}
+
+/// The end of a log, in the order in which Raft compares logs.
+#[derive(PartialEq, PartialOrd)]
+struct LastEntry {
+    term: u64,
+    index: u64,
+}
+
+impl LastEntry {
+    fn of(node: &NodeFacts) -> LastEntry {
+        LastEntry { term: node.log().unwrap().last_term(), index: last_index(node) }
+    }
+}
+
+/// Whether each voter has a committed entry that the candidate lacks, and denied its vote when its own last entry and
+/// the candidate's passed a test.
+fn have_denied(claim: Claim<'_>, test: fn(LastEntry, LastEntry) -> bool) -> bool {
+    let candidate = claim.node("node");
+    let has_denied = |voter: &NodeFacts| {
+        let replies = claim.raw.sent().filter(|it| it.from() == voter.id && it.to() == candidate.id);
+        let mut denials = replies
+            .filter(|it| it.epoch() == candidate.epoch && it.field("vote_granted") == Some(false.into()));
+        denials.any(|denial| {
+            let (before, _) = claim.raw.steps[denial.step() as usize - 1].change.as_ref().unwrap();
+            test(LastEntry::of(before), LastEntry::of(candidate))
+        })
+    };
+    let has_more = |voter: &NodeFacts| super::raw::common(voter, candidate) < claim.number("index");
+    is_committed(claim) && claim.each(|voter| has_denied(voter) && has_more(voter))
 }
 
 /// Each ballot in which a majority has accepted a value in the claim's slot, with that value and that majority.
@@ -109,7 +143,10 @@ fn are_in_both(claim: Claim<'_>) -> bool {
     promised.filter(|later| [&Datum::Nothing, later].contains(&&claim.value("ballot"))).any(|later| {
         let promisers = counted_promises(claim, &later);
         let overlaps = |(ballot, _, acceptors): &(Datum, String, NodeSet)| {
-            is_above(&later, ballot) && claim.each(|node| promisers.among(*acceptors).contains(node.id))
+            let is_named = [&Datum::Nothing, ballot].contains(&&claim.value("earlier"));
+            is_named
+                && is_above(&later, ballot)
+                && claim.each(|node| promisers.among(*acceptors).contains(node.id))
         };
         promisers.len() >= claim.now().config.quorum() && choices.iter().any(overlaps)
     })
@@ -142,7 +179,7 @@ fn choice(name: &str) -> Option<Check> {
                 claim.names(),
             ))
         },
-        "in-both" => are_in_both,
+        "in-both" | "in-both-ballots" => are_in_both,
         "preempted" => |claim| {
             let ballot = claim.value("ballot");
             let best_case = claim.raw.favoring(|it| it.field("ballot").as_ref() == Some(&ballot));
