@@ -25,6 +25,11 @@ pub fn width(text: &str) -> usize {
     }
 }
 
+/// The parts of a text, each with whether it names a key. A catalog writes a key between backticks.
+pub(crate) fn split_at_keys(text: &str) -> impl Iterator<Item = (&str, bool)> {
+    text.split('`').zip([false, true].into_iter().cycle())
+}
+
 /// Cuts a text to `columns`. If something is missing, it ends with `ellipsis`, provided that this fits.
 pub fn cut(text: &str, columns: usize, ellipsis: &str) -> String {
     if width(text) <= columns {

@@ -2,6 +2,7 @@
 
 use super::{Page, Runner};
 use crate::history::MomentId;
+use crate::i18n::text_layout::split_at_keys;
 use crate::lesson::file::{Mission, MissionGoal};
 use crate::lesson::markup::{Block, Span, Style, plain};
 use crate::lesson::mission::MissionProgress;
@@ -102,12 +103,9 @@ impl Runner {
 
     /// Says so on the mission's page, where every goal is ticked off.
     pub(super) fn played_win_notice(&self) -> Vec<Block> {
-        // Every second part is between backticks, and is a key.
-        let parts = self.language.catalog().get("mission.solved-played").split('`');
-        let spans = parts.enumerate().map(|(index, words)| Span {
-            words: words.into(),
-            style: Style { key: index % 2 == 1, ..Style::default() },
-        });
+        let parts = split_at_keys(self.language.catalog().get("mission.solved-played"));
+        let spans =
+            parts.map(|(words, key)| Span { words: words.into(), style: Style { key, ..Style::default() } });
         vec![Block::of_spans(spans.collect())]
     }
 

@@ -3,6 +3,7 @@
 use super::Lab;
 use super::pane::{Pane, Target};
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::split_at_keys;
 use crate::tui::action::{Action, UiCommand};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::hit_map::ShownPane;
@@ -12,8 +13,9 @@ use ratatui::style::Style;
 
 /// Splits a text into spans. A word in backticks is a key.
 pub(super) fn with_keys(text: &str, style: Style, theme: Theme) -> Vec<(String, Style)> {
-    let styles = [style, theme.key].into_iter().cycle();
-    text.split('`').map(|part| theme.spell_arrows(part).into_owned()).zip(styles).collect()
+    let to_span =
+        |(part, is_key)| (theme.spell_arrows(part).into_owned(), if is_key { theme.key } else { style });
+    split_at_keys(text).map(to_span).collect()
 }
 
 /// Records a pane for scrolling.

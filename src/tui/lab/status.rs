@@ -14,7 +14,7 @@ use super::mission::{Offer, Stage};
 use super::pane::Pane;
 use super::timeline::{MAX_NAME_WIDTH, legend};
 use super::{Lab, Notice, events, story};
-use crate::i18n::text_layout::{cut, width};
+use crate::i18n::text_layout::{cut, split_at_keys, width};
 use crate::model::clients::Contradiction;
 use crate::model::text::join;
 use crate::model::{Config, UiText};
@@ -444,9 +444,9 @@ fn draw_hint(painter: &mut Painter<'_>, row: Rect, cx: Context<'_>) {
     painter.clear(row, theme.background);
     painter.lines(row.inner(Margin::new(1, 0)), [&line]);
 
-    // Every second part names a key, which can be clicked.
+    // A key can be clicked.
     let mut x = row.x + 1;
-    for (part, is_key) in text.split('`').zip([false, true].into_iter().cycle()) {
+    for (part, is_key) in split_at_keys(&text) {
         let columns = drawn_width(part, theme) as u16;
         if is_key {
             painter.click_as_key(Rect::new(x, row.y, columns, 1), part);

@@ -10,7 +10,7 @@
 
 use super::paint::{Painter, below};
 
-use crate::i18n::text_layout::{cut, width};
+use crate::i18n::text_layout::{cut, split_at_keys, width};
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
 use ratatui::symbols::border;
@@ -186,14 +186,18 @@ impl Painter<'_> {
     }
 
     fn keys(&mut self, line: Rect, mut x: u16, note: &str) {
-        // The parts between backticks are keys. Each can be clicked, together with the words after it.
-        let mut parts = note.split('`');
-        x = self.put(line, (x, line.y), parts.next().unwrap_or_default(), self.theme.dim);
-        while let Some(key) = parts.next() {
+        // Each key can be clicked, together with the words after it.
+        let mut last_key = None;
+        for (part, is_key) in split_at_keys(note) {
             let start = x;
-            x = self.put(line, (x, line.y), key, self.theme.key.not_bold().not_dim());
-            x = self.put(line, (x, line.y), parts.next().unwrap_or_default(), self.theme.dim);
-            self.click_as_key(Rect::new(start, line.y, x - start, 1), key);
+            let style = if is_key { self.theme.key.not_bold().not_dim() } else { self.theme.dim };
+            x = self.put(line, (x, line.y), part, style);
+
+            if is_key {
+                last_key = Some((part, start));
+            } else if let Some((key, key_start)) = last_key {
+                self.click_as_key(Rect::new(key_start, line.y, x - key_start, 1), key);
+            }
         }
         self.put(line, (x, line.y), " ", self.theme.dim);
     }

@@ -9,6 +9,7 @@ use super::{MIN_SIZE, TEXT_ONLY_AREA};
 use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::LAB_CARD_ROWS;
 use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::split_at_keys;
 use crate::model::AnyInFlight;
 use crate::session::describe;
 use crate::sim::script::ScriptCommand;
@@ -474,9 +475,7 @@ fn hint_item(cx: Context<'_>) -> Option<Item> {
 
 /// A text with buttons in place of its keys.
 fn item_with_keys(look: Look, text: &str, catalog: &MessageCatalog) -> Item {
-    // Every second part is between backticks, and names a key.
-    let parts = text.split('`').zip([false, true].into_iter().cycle());
-    with_buttons(look, parts, catalog)
+    with_buttons(look, split_at_keys(text), catalog)
 }
 
 /// Adds a button for each message in flight, and below the selected one what can happen to it and what is in it.
