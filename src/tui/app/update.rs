@@ -31,7 +31,7 @@ const IN_UNIX_TERMINAL: bool = cfg!(unix) && !IN_BROWSER;
 /// Handles a key press.
 pub fn key(state: &mut State, key: KeyEvent) {
     let follows_refusal = std::mem::take(&mut state.ignores_enter) && shows_refused_move(state);
-    if follows_refusal && key.code == KeyCode::Enter && key.modifiers.is_empty() {
+    if follows_refusal && key.code == KeyCode::Enter && key.modifiers == KeyModifiers::NONE {
         // This is also the one `enter` that an exercise lets pass after such a key.
         if let Some(screen) = state.screens.lesson_mut() {
             screen.expects_enter = false;

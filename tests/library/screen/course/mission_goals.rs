@@ -213,7 +213,7 @@ fn the_goals_row_says_that_the_other_ending_is_shown_and_then_that_it_is_kept() 
     for (task, to_other_goal) in
         [("half-accepted", "space k c enter d d → →"), ("mid-write", "d d 1 k →*3 c enter →")]
     {
-        for (language, size) in Language::all().into_iter().flat_map(|it| [(it, NORMAL), (it, WIDE)]) {
+        for (language, size) in Language::all().flat_map(|it| [(it, NORMAL), (it, WIDE)]) {
             let mut app = open(task, language);
             app.size = size;
 
