@@ -18,13 +18,14 @@ use crate::model::{
     BugSet, Config, Diagnostic, ErrorKind, InjectedBug, Latency, MAX_NODES, NodeFacts, NodeId, Profile,
     Program, UiText,
 };
+use crate::protocol::plant::GivenSources;
 use crate::protocol::two_phase_commit;
 use crate::protocol::{Given, Protocol, active::Active, multi_paxos::MultiPaxos, passive::Passive};
 use crate::protocol::{paxos::Paxos, paxos::roles, raft::Raft};
 use crate::sim::Simulation;
 use crate::sim::cluster::{Cluster, InitialFields};
 use crate::sim::parse;
-use crate::sim::script::ClusterCommand;
+use crate::sim::script::{ClusterCommand, ScriptCommand};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 /// A registered protocol.
@@ -233,6 +234,8 @@ pub struct Setup {
     pub recording: Option<Arc<Recording>>,
     /// The external programs that run nodes. They come only from the command line, never from a script.
     pub(crate) program: Option<Arc<dyn Program>>,
+    /// Tells what was typed from what was filled in, if `given` has made the plants.
+    pub(crate) given_sources: Option<Arc<GivenSources>>,
 }
 
 impl PartialEq for Setup {
@@ -252,6 +255,7 @@ impl Setup {
             latency: None,
             recording: None,
             program: None,
+            given_sources: None,
         }
     }
 
@@ -446,6 +450,20 @@ impl Setup {
             line.push_str(&format!(" format={}", self.config.format.number()));
         }
         line
+    }
+
+    /// The `plant` commands that set the initial state. Each has a field, which releases up to 0.15 require.
+    pub(crate) fn plant_commands(&self) -> Vec<ScriptCommand> {
+        let mut commands = Vec::new();
+        for (node, fields) in &self.plants {
+            let is_empty_node = self.plants.iter().all(|(other, fields)| other != node || fields.is_empty());
+            if is_empty_node {
+                commands.push(ScriptCommand::Plant(*node, vec![("up".into(), "yes".into(), 1)]));
+            } else if !fields.is_empty() {
+                commands.push(ScriptCommand::Plant(*node, fields.clone()));
+            }
+        }
+        commands
     }
 
     /// Like [`Setup::line`], but always with the format version, for a file that later releases must replay.

@@ -14,7 +14,7 @@ use crate::history::bookmark::Bookmark;
 use crate::history::{History, MomentId};
 use crate::i18n::Language;
 use crate::model::{Diagnostic, Event, Facts, NodeNamesGuard, UiText};
-use crate::sim::parse::{self, Grammar};
+use crate::sim::parse::{self, Commas, Grammar};
 use crate::sim::script::{Placed, ScriptCommand, resolve};
 use crate::sim::{Simulation, Step};
 use compare::NewDifferences;
@@ -64,6 +64,8 @@ pub struct Session {
     other_runs: Vec<runs::StoredRun>,
     /// Whether the initial state of the current run can occur, as far as that has been asked.
     findings: given::Findings,
+    /// Whether the commands come from a script that names its format, and so must have the effect that they always had.
+    is_stored_script: bool,
 }
 
 /// Virtual time that has passed at a moment without an event.
@@ -151,6 +153,7 @@ impl Session {
             starts: 0,
             other_runs: Vec::new(),
             findings: given::Findings::default(),
+            is_stored_script: false,
         }
     }
 
@@ -244,9 +247,24 @@ impl Session {
 
     /// Parses a command. Returns `None` for a blank line or a comment.
     pub fn parse(&self, line: &str) -> Result<Option<ScriptCommand>, Diagnostic> {
+        if !self.is_stored_script {
+            return self.parse_with(line, Commas::EndNode);
+        }
+        self.parse_with(line, Commas::StayInNode)
+            .or_else(|error| self.saved_plant(line).map(Some).ok_or(error))
+    }
+
+    /// Parses a `plant` command whose values may name nodes outside the cluster, as those of a saved `given` may.
+    fn saved_plant(&self, line: &str) -> Option<ScriptCommand> {
+        let command = parse::parse(line, &self.grammar().with_all_nodes()).ok()??;
+        let ScriptCommand::Plant(node, _) = command else { return None };
+        (node.number() <= self.setup.config.nodes).then_some(command)
+    }
+
+    fn parse_with(&self, line: &str, commas: Commas) -> Result<Option<ScriptCommand>, Diagnostic> {
         // While the guard lives, nodes have the names that they have in a recorded run.
         let _names = NodeNamesGuard::new(self.own_names());
-        let parsed = parse::leniently(line, |line| {
+        let parsed = parse::leniently(line, commas, |line| {
             let expanded = self.expand_shorthand(line)?;
             let resolved = self.resolve_leader(&expanded)?;
             parse::parse_exactly(&resolved, &self.grammar())
@@ -310,9 +328,12 @@ impl Session {
                     self.act(&event, listener)?;
                 }
             }
-            ScriptCommand::Cluster(cluster) => self.begin(self.setup_after(&cluster)?)?,
+            ScriptCommand::Cluster(cluster) => {
+                self.begin(self.setup_after(&cluster)?)?;
+                self.follow_format_of(&cluster);
+            }
             ScriptCommand::Reset => self.begin(self.setup.clone())?,
-            ScriptCommand::Given(given) => self.set_initial_state(given)?,
+            ScriptCommand::Given(given) => self.set_initial_state(&given)?,
             ScriptCommand::Add(node) => self.add_node(node)?,
             ScriptCommand::Members(change) => self.change_members(&change, listener)?,
             ScriptCommand::Plant(node, fields) => self.plant(node, fields)?,

@@ -34,12 +34,14 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
     }
 
     let mut lines = LineReader::open(script.as_deref())?;
+    let verdict_prefix = if lines.prints_script() { "# " } else { "" };
     let mut session = lines.start(protocol, &arguments.run.cluster)?;
     report::notices(&lines.notice, catalog);
     start_twin(&mut session, arguments.run.twin.as_deref())?;
 
     let columns = report::stdout_columns().filter(|columns| *columns >= MIN_WRAPPED_COLUMNS);
-    let mut player = ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet, columns };
+    let mut player =
+        ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet, columns, verdict_prefix };
     let result = player.run_script(&mut session, &mut lines, arguments.run.twin.as_deref());
     if session.twin().is_some_and(|twin| twin.hides_timer_bug(session.history())) {
         report::notice(&"versus.timeouts-copied".into(), catalog);
@@ -65,6 +67,8 @@ struct ScriptPlayer {
     quiet: bool,
     /// The width at which steps are wrapped. Piped output has none, and keeps one line for each step.
     columns: Option<usize>,
+    /// Turns what `given` says into a comment, if the output is a script.
+    verdict_prefix: &'static str,
 }
 
 impl ScriptPlayer {
@@ -148,11 +152,9 @@ impl ScriptPlayer {
         }
 
         if sets_state {
-            if let Some(note) = session.note_on_size(nodes_before) {
-                self.out.line(self.catalog.format(&note));
-            }
-            if let Some(verdict) = session.given_verdict(self.catalog) {
-                self.out.line(verdict);
+            let note = session.note_on_size(nodes_before).map(|note| self.catalog.format(&note));
+            for sentence in note.into_iter().chain(session.given_verdict(self.catalog)) {
+                self.out.line(format_args!("{}{sentence}", self.verdict_prefix));
             }
         }
         Ok(())

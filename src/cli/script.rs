@@ -272,6 +272,11 @@ impl LineReader {
         self.is_interactive && self.peeked.is_none()
     }
 
+    /// Whether the script is a file with `show given`, whose output the user may save as a script. Ask before `start`.
+    pub fn prints_script(&self) -> bool {
+        self.whole_text.as_deref().unwrap_or_default().lines().any(is_show_given)
+    }
+
     /// Whether the file is a trace and not a script.
     pub fn is_trace(&self) -> bool {
         self.recording.is_some()
@@ -315,7 +320,9 @@ impl LineReader {
         apply_arguments(&mut setup, arguments)?;
 
         let lines = if cluster.is_some() { self.number } else { 0 };
-        Ok(Session::new(self.choose_format(Start { setup, lines }))?)
+        let mut session = Session::new(self.choose_format(Start { setup, lines }))?;
+        session.follow_format_of(&cluster.unwrap_or_default());
+        Ok(session)
     }
 
     /// Falls back to format 4 if a script passes only there. [`migrate`] cannot see that if the script depends on the
@@ -445,6 +452,11 @@ impl LineReader {
         }
         Ok(())
     }
+}
+
+fn is_show_given(line: &str) -> bool {
+    let mut words = line.split_whitespace().skip(1);
+    parse::first_word(line) == "show" && words.next().is_some_and(|view| view.eq_ignore_ascii_case("given"))
 }
 
 /// Converts a line to text. The error has the column of the first byte that is not UTF-8.

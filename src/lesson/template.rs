@@ -38,9 +38,8 @@ pub fn new(
 /// beat, and the author only has to write the explanations.
 pub fn of_run(session: &Session, name: &str, catalog: &MessageCatalog) -> String {
     let setup = session.setup();
-    let plants =
-        setup.plants.iter().map(|(node, fields)| ScriptCommand::Plant(*node, fields.clone()).to_string());
-    let cluster = cluster_table(setup, &plants.collect::<Vec<_>>());
+    let plants: Vec<String> = setup.plant_commands().iter().map(ScriptCommand::to_string).collect();
+    let cluster = cluster_table(setup, &plants);
 
     let beats = beats(session).iter().map(|beat| toml_array(beat)).collect();
     let id = if is_id(name) { name } else { "my-lesson" };

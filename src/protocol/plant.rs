@@ -7,6 +7,17 @@ use std::fmt;
 /// is 0 for a value that the protocol has derived.
 pub type Given = Vec<(NodeId, Vec<(String, String, usize)>)>;
 
+/// What the `given` and `plant` commands of a run have made its initial state from.
+#[derive(Clone, Debug)]
+pub(crate) struct GivenSources {
+    /// The typed fields. An entry of a log has a value only if it was typed with one.
+    pub typed: Given,
+    /// The state in which what was filled in for each command binds the next.
+    pub cumulative: Given,
+    /// The state that was chosen.
+    pub result: Given,
+}
+
 /// Stands for a slot in which a Multi-Paxos acceptor has accepted nothing.
 pub(crate) const EMPTY_SLOT: &str = "-";
 

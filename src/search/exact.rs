@@ -161,6 +161,15 @@ impl ExactOutlook {
         Ok(ExactOutlook { from: sim.fork().into(), findings })
     }
 
+    /// Whether a node has committed an entry that can still be lost, as it may have in a given state.
+    pub(crate) fn has_unsafe_commit(&self) -> bool {
+        let facts = self.from.facts();
+        self.findings.iter().any(|finding| match finding {
+            Finding::Entry(entry) => raft::unsafe_commit(&facts, std::slice::from_ref(entry)).is_some(),
+            Finding::Value(_) => false,
+        })
+    }
+
     /// A run that removes an entry from every log, or that chooses a possible value. It has been tried on a copy of the
     /// cluster. Losing an entry may need `batch=1`, so that a leader can stop after any prefix of its log.
     pub fn run(&self, finding: &Finding) -> Option<Vec<Event>> {

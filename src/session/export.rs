@@ -149,9 +149,7 @@ impl Script {
         self.flush();
         self.text += &format!("{}\n", setup.versioned_line());
 
-        for (node, fields) in &setup.plants {
-            self.push(ScriptCommand::Plant(*node, fields.clone()));
-        }
+        self.commands.extend(setup.plant_commands());
         self.add_history(history, now);
     }
 

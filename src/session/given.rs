@@ -1,37 +1,39 @@
 //! What a session says about an initial state that the user has set with `given`.
 //!
 //! Any state runs, but the session tells the user whether the correct protocol can reach it. If it can, `show given`
-//! prints a run that does. The setup keeps the given state as `plants`: the typed fields of each named node.
+//! prints a run that does. The setup keeps the state as `plants`: the fields of each node, typed or filled in.
 
 use super::Session;
 use super::show::lines;
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{Activity, Diagnostic, Facts, NodeFacts, NodeId, NodeSet, UiText};
-use crate::search::exact::occurrence::{MAX_ROUND_OF_RUN, Occurrence, Typed, Witness, occurrence};
-use crate::search::exact::raft_script::RaftScript;
+use crate::model::{Activity, Diagnostic, Facts, NodeFacts, NodeId, UiText};
+use crate::search::exact::occurrence::{Occurrence, Witness};
+use crate::search::exact::raft_script::{Line, RaftScript};
 use crate::sim::script::InitialFields;
 use crate::sim::script::resolve::line_of;
+use refutation::{Refutation, check_start};
 use std::sync::OnceLock;
 
-/// The fields of an initial state that several nodes can have in common.
-const STORED_FIELDS: [&str; 4] = ["log", "term", "accepted", "promised"];
+mod filling;
+mod refutation;
+#[cfg(feature = "screen")]
+mod stored;
 
 /// What is known about an initial state. Each part is worked out when it is first needed.
 #[derive(Debug, Default)]
 pub(super) struct Findings {
     occurrence: OnceLock<Occurrence>,
+    refutation: OnceLock<Option<Refutation>>,
     raft_script: OnceLock<Option<RaftScript>>,
+    paxos_script: OnceLock<Option<Vec<Line>>>,
 }
 
 impl Session {
     /// Why no run of the correct protocol leads to the state in which this run began, if a reason is known.
     pub fn contradiction(&self) -> Option<UiText> {
-        match self.occurrence()? {
-            Occurrence::Impossible(reason) | Occurrence::Unreachable(reason) => Some(reason.clone()),
-            Occurrence::Possible(_) | Occurrence::Unknown(_) => None,
-        }
+        self.occurrence()?.contradiction().cloned()
     }
 
     /// Whether the initial state contradicts an invariant on which the exact outlook relies.
@@ -44,7 +46,7 @@ impl Session {
         if self.setup.plants.is_empty() {
             return None;
         }
-        Some(self.findings.occurrence.get_or_init(|| self.check_occurrence()))
+        Some(self.findings.occurrence.get_or_init(|| check_start(&self.setup)))
     }
 
     /// A script that leads to the given Raft logs, if they have not been refuted and one is found.
@@ -52,83 +54,35 @@ impl Session {
         if !matches!(self.occurrence()?, Occurrence::Unknown(_)) {
             return None;
         }
-        let find = || RaftScript::find(&self.setup, &self.history.start().facts(), self.empty_setup(), play);
-        self.findings.raft_script.get_or_init(find).as_ref()
-    }
-
-    fn check_occurrence(&self) -> Occurrence {
-        let facts = self.history.start().facts();
-        let result = occurrence(&facts, self.typed_details());
-
-        // If that check cannot decide, filling in the votes that the state implies may still reveal a contradiction.
-        // This assumes that every node is a member, so it needs the usual quorum.
-        let is_undecided = matches!(result, Occurrence::Unknown(_));
-        let has_usual_quorum = facts.quorum() == facts.config.quorum().into();
-        if is_undecided
-            && has_usual_quorum
-            && let Err(reason) = self.setup.clone().complete()
-        {
-            return Occurrence::Impossible(reason);
-        }
-        result
-    }
-
-    /// What the user typed that the initial state itself does not show.
-    fn typed_details(&self) -> Typed {
-        let mut typed = Typed { promised: NodeSet::default(), has_plain_ballots: true };
-        for (node, fields) in &self.setup.plants {
-            for (name, value, _) in fields {
-                if name == "promised" {
-                    typed.promised.insert(*node);
-                }
-                if value.split(',').any(names_proposer) {
-                    typed.has_plain_ballots = false;
-                }
-            }
-        }
-        typed
+        self.findings.raft_script.get_or_init(|| run_to_logs(&self.setup)).as_ref()
     }
 
     /// The sentences that say that the initial state cannot occur, and why.
     pub(crate) fn warning(&self, catalog: &MessageCatalog) -> Option<String> {
-        let reason = catalog.format(&self.contradiction()?);
-        let warning = match self.unnamed_nodes_to_blame() {
-            Some(nodes) => UiText::plain("given.cannot-occur-with-empty").with("nodes", nodes),
+        let find = || self.contradiction().map(|reason| Refutation::new(&self.setup, reason));
+        let Refutation { reason, assumed_terms, unnamed_nodes } =
+            self.findings.refutation.get_or_init(find).as_ref()?;
+
+        let verdict = match assumed_terms {
+            Some(terms) => UiText::plain("given.cannot-occur-with-terms").with("fields", terms.clone()),
             None => UiText::plain("given.cannot-occur"),
         };
-        Some(catalog.format(&warning.with("reason", reason)))
-    }
+        let warning = catalog.format(&verdict.with("reason", catalog.format(reason)));
 
-    /// The nodes that the initial state does not name, if it is impossible only because they are empty. That is the
-    /// case if the state could occur with them as copies of one of the named nodes.
-    fn unnamed_nodes_to_blame(&self) -> Option<NodeSet> {
-        let plants = &self.setup.plants;
-        let named: NodeSet = plants.iter().map(|(node, _)| *node).collect();
-        let unnamed = self.setup.config.acceptors().without(named);
-        if unnamed.is_empty() {
-            return None;
-        }
-
-        let are_to_blame = plants.iter().any(|(_, fields)| self.can_occur_with_copies(fields, unnamed));
-        if are_to_blame { Some(unnamed) } else { None }
-    }
-
-    /// Whether no contradiction is found if these nodes also store what `fields` sets.
-    fn can_occur_with_copies(&self, fields: &InitialFields, nodes: NodeSet) -> bool {
-        let mut stored = fields.clone();
-        stored.retain(|(field, ..)| STORED_FIELDS.contains(&field.as_str()));
-
-        let mut setup = self.setup.clone();
-        setup.plants.extend(nodes.iter().map(|node| (node, stored.clone())));
-        Session::new(setup).is_ok_and(|session| session.contradiction().is_none())
+        let Some(nodes) = *unnamed_nodes else { return Some(warning) };
+        Some(catalog.fill("given.with-empty", &[("verdict", warning.into()), ("nodes", nodes.into())]))
     }
 
     /// Unless there is a warning, the sentence that says that the initial state can occur, or how far that was checked.
     pub(crate) fn reassurance(&self) -> Option<UiText> {
         if let Some(script) = self.raft_script() {
-            let key =
-                if script.changes_batch { "given.logs-can-occur-batch" } else { "given.logs-can-occur" };
-            return Some(UiText::plain(key));
+            let key = match (script.unmatched.is_empty(), script.changes_batch) {
+                (true, false) => "given.logs-can-occur",
+                (true, true) => "given.logs-can-occur-batch",
+                (false, false) => "given.only-logs-can-occur",
+                (false, true) => "given.only-logs-can-occur-batch",
+            };
+            return Some(UiText::plain(key).with("fields", script.unmatched.clone()));
         }
 
         let promises = match self.occurrence()? {
@@ -162,42 +116,34 @@ impl Session {
     }
 
     /// Prints `show given`: a script that reaches the initial state or, if none is known, the verdict.
-    pub(super) fn show_given(&self, catalog: &MessageCatalog) -> String {
-        if let Some(script) = self.raft_script() {
-            return lines(script.lines(catalog));
+    pub(crate) fn show_given(&self, catalog: &MessageCatalog) -> String {
+        if let Some(script) = self.script_to_given() {
+            return lines(script.iter().map(|line| line.text(catalog)));
         }
-
-        let Some(verdict) = self.given_verdict(catalog) else {
-            return lines([catalog.get("given.none").to_string()]);
-        };
-        let Some(Occurrence::Possible(witness)) = self.occurrence() else { return lines([verdict]) };
-        let Some(script) = self.script_to(witness) else {
-            let too_long = catalog.fill("given.run-too-long", &[("most", MAX_ROUND_OF_RUN.into())]);
-            return lines([verdict, too_long]);
-        };
-
-        let comment = format!("# {}", catalog.get("given.run"));
-        lines([comment]) + &lines(script)
+        lines([self.given_verdict(catalog).unwrap_or_else(|| catalog.get("given.none").into())])
     }
 
-    /// The same cluster with empty disks and correct nodes.
-    fn empty_setup(&self) -> Setup {
-        let mut setup = self.setup.clone();
-        setup.plants.clear();
-        setup.broken.clear();
-        setup.program = None;
-        setup.recording = None;
-        setup
+    /// The script that reaches the initial state, if one is known.
+    pub(crate) fn script_to_given(&self) -> Option<&[Line]> {
+        match self.occurrence()? {
+            Occurrence::Possible(witness) => {
+                self.findings.paxos_script.get_or_init(|| self.script_to(witness)).as_deref()
+            }
+            _ => Some(&self.raft_script()?.lines),
+        }
     }
 
     /// The script that takes an empty cluster without bugs to the initial state of Paxos.
-    fn script_to(&self, witness: &Witness) -> Option<Vec<String>> {
-        let setup = self.empty_setup();
+    fn script_to(&self, witness: &Witness) -> Option<Vec<Line>> {
+        let setup = empty_cluster(&self.setup);
         let mut sim = setup.start().ok()?;
-        let mut script = vec![setup.line()];
-        for event in witness.events(&*sim)? {
-            script.push(line_of(&event, &*sim).to_string());
-            sim.apply(&event, 0).ok()?;
+        let mut script = vec![Line::Comment("given.run".into()), Line::Command(setup.line())];
+        for (comment, events) in witness.ballots(&*sim)? {
+            script.push(Line::Comment(comment));
+            for event in events {
+                script.push(Line::Command(line_of(&event, &*sim).to_string()));
+                sim.apply(&event, 0).ok()?;
+            }
         }
         Some(script)
     }
@@ -230,16 +176,24 @@ impl Session {
     }
 }
 
+/// The same cluster with empty disks and correct nodes.
+fn empty_cluster(setup: &Setup) -> Setup {
+    let mut empty = setup.with_plants(Vec::new());
+    empty.broken.clear();
+    empty.program = None;
+    empty.recording = None;
+    empty
+}
+
+/// A script that leads to the Raft logs of a setup, and to its typed terms, votes and leaders.
+fn run_to_logs(setup: &Setup) -> Option<RaftScript> {
+    RaftScript::find(setup, &setup.start().ok()?.facts(), empty_cluster(setup), play)
+}
+
 /// The state at the end of a script, unless a command fails.
 fn play(script: &str) -> Option<Facts> {
     let (session, stop) = Session::from_script(script).ok()?;
     stop.is_none().then(|| session.facts())
-}
-
-/// Whether a typed value has a ballot with a proposer, as `2.n1:A` does. `1..3` is a range.
-fn names_proposer(value: &str) -> bool {
-    let ballot = value.split(':').next().unwrap_or_default();
-    ballot.contains('.') && !ballot.contains("..")
 }
 
 /// The state of a Raft node as `given` takes it: `n1 1,1,2 term=2 vote=n1 leader`.

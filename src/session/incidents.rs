@@ -113,7 +113,10 @@ fn start_session(lines: &mut std::str::Lines<'_>) -> Result<Session, Diagnostic>
     let protocol = cluster.protocol.as_ref().map_or("", |(name, _)| name);
     let mut setup = Setup::new(catalog::protocol(protocol)?);
     setup.take(&cluster)?;
-    Session::new(setup)
+
+    let mut session = Session::new(setup)?;
+    session.follow_format_of(&cluster);
+    Ok(session)
 }
 
 old_names!(session::incidents);

@@ -72,8 +72,13 @@ pub(crate) fn migrate(script: &str) -> (Cow<'_, str>, Option<UiText>) {
     let notice = notice.map(|notice| notice.with("formats", numbers(&chosen_formats)));
 
     // Of the formats that give the same run, the newest is best for continuing it.
-    let script = with_format(script, newest_of(&chosen_formats));
-    (script.into(), notice)
+    let format = newest_of(&chosen_formats);
+
+    // Naming the current format would change nothing but `given`, which suggests that somebody has written the script.
+    if format == RunFormat::CURRENT && commands(script).any(|line| parse::first_word(line) == "given") {
+        return (script.into(), notice);
+    }
+    (with_format(script, format).into(), notice)
 }
 
 /// Like [`migrate`], for a script that does not begin like a saved run.

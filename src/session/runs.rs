@@ -14,6 +14,7 @@ use crate::catalog::{self, Setup};
 use crate::history::History;
 use crate::model::config::RunFormat;
 use crate::model::{Diagnostic, NodeId, UiText};
+use crate::protocol::Given;
 use crate::sim::cluster::InitialFields;
 use crate::sim::script::ClusterCommand;
 
@@ -123,16 +124,11 @@ impl Session {
             return Err(Diagnostic::plain("error.plant-late"));
         }
 
-        let mut setup = self.setup.clone();
-        setup.plants.push((node, fields));
-        self.replace_run(Session::new(setup)?)
+        self.replace_run(Session::new(self.setup.after_plant(node, fields))?)
     }
 
     /// Executes `given`, which sets the disks of several nodes. After the first event, this begins a new run.
-    pub(super) fn set_initial_state(
-        &mut self,
-        given: Vec<(NodeId, InitialFields)>,
-    ) -> Result<(), Diagnostic> {
+    pub(super) fn set_initial_state(&mut self, given: &Given) -> Result<(), Diagnostic> {
         let Some(needed_size) = given.iter().map(|(node, _)| node.number()).max() else {
             return Err(Diagnostic::new(UiText::plain(format!("given.empty-{}", self.setup.profile().name))));
         };
@@ -142,10 +138,6 @@ impl Session {
         if begins_new_run {
             setup.plants.clear();
         }
-        for (node, _) in &given {
-            setup.plants.retain(|(planted, _)| planted != node);
-        }
-        setup.plants.extend(given);
         setup.recording = None;
 
         // Stored scripts rely on getting a cluster that is large enough. The lab refuses this with `check_size`.
@@ -155,9 +147,7 @@ impl Session {
             setup.clear_initial_members();
         }
 
-        // Fill in what the given disks imply. If they contradict each other, the state still runs, and
-        // `Session::contradiction` reports that.
-        let _ = setup.complete();
+        let setup = setup.after_given(given, self.is_stored_script)?;
         if begins_new_run { self.begin(setup) } else { self.replace_run(Session::new(setup)?) }
     }
 
@@ -198,6 +188,11 @@ impl Session {
             }
         }
         Ok(setup)
+    }
+
+    /// From a `cluster` command that names a format on, the commands are those of a stored script.
+    pub(crate) fn follow_format_of(&mut self, command: &ClusterCommand) {
+        self.is_stored_script |= command.names_format();
     }
 
     /// Whether a name refers to another run. A branch of the same name takes precedence.

@@ -17,6 +17,7 @@ mod start;
 pub use crate::model::event::Verb;
 pub use parse::{ALL_FORMS, ALL_VERBS};
 pub use start::terms_of;
+pub(crate) use start::{as_typed, fill_values, without_typed_log};
 
 /// A node's initial state from a `plant` command, as (field, value, column) triples.
 pub type InitialFields = Vec<(String, String, usize)>;
@@ -120,6 +121,13 @@ pub struct ClusterCommand {
     pub protocol: Option<(String, usize)>,
     /// `key=value` pairs, each with its column.
     pub pairs: Vec<(String, String, usize)>,
+}
+
+impl ClusterCommand {
+    /// Whether it names a format, as the first command of a saved run or a journal does.
+    pub(crate) fn names_format(&self) -> bool {
+        self.pairs.iter().any(|(key, ..)| key == "format")
+    }
 }
 
 impl fmt::Display for ClusterCommand {

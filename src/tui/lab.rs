@@ -39,6 +39,7 @@ pub mod events;
 pub mod explanation;
 pub(crate) mod figure;
 pub(crate) mod footer;
+mod given_run;
 pub(crate) mod hints;
 pub mod inspector;
 pub mod keys;

@@ -77,3 +77,23 @@ fn a_log_without_commas_plays_as_one_entry_and_gets_a_note() {
         assert_eq!(play("en", intended), "", "{intended}");
     }
 }
+
+#[test]
+fn the_output_of_a_file_with_show_given_is_a_script() {
+    for (logs, end) in [
+        ("cluster raft\ngiven n1 1\ngiven n2 1,1,2\ngiven n4 1,1,4\n", "expect n2.log|length == 3"),
+        ("cluster raft nodes=3 seed=1 option=batch=1\ngiven n1 1:x=3; n2 1\n", "expect n2.log == n1.log"),
+        ("cluster paxos\ngiven A1: (400, fig), A2: ⊥\n", "expect n1.accepted_value == 'fig'"),
+    ] {
+        let place = Place::new();
+        assert!(!place.play(logs, &[]).good().contains('#'));
+
+        for language in ["en", "zh"] {
+            place.write("logs.synod", format!("{logs}show given\n"));
+            let mut command = place.bare();
+            command.args(["--lang", language, "play", "logs.synod"]);
+            let run = crate::common::program::finish(command, "");
+            place.play(format!("{}{end}\n", run.good()), &[]).good();
+        }
+    }
+}

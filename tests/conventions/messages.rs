@@ -327,7 +327,7 @@ fn made_keys() -> Vec<String> {
     keys.extend(ALL_VERBS.iter().map(|verb| format!("event.{verb}")).filter(|key| languages()[0].has(key)));
     keys.extend(VIEW_NAMES.iter().map(|pane| format!("complete.show-{pane}")));
     let in_lab = synod::session::show::VIEWS.iter().filter(|view| view.in_lab);
-    keys.extend(in_lab.map(|view| format!("pane.{}", view.name)));
+    keys.extend(in_lab.map(|view| view.name).chain(["given"]).map(|name| format!("pane.{name}")));
     keys.extend(why_keys());
     keys.extend(Pane::ALL.iter().map(|pane| pane.title()));
     keys.extend(incidents().flat_map(|name| [format!("incident.{name}"), format!("outage.rule-{name}")]));

@@ -11,16 +11,13 @@ use super::driver::Driver;
 use super::origin::{Acceptor, Origin, PlayedBallot, Proposal, origin};
 use super::paxos_state::{self, Instance, command_or_no_op};
 use super::{ballot_in, paxos, raft, raft_state, runs_protocol};
-use crate::model::{Ballot, Command, Event, Facts, MessageKind, NodeId, NodeSet, UiText};
+use crate::model::{AdminCommand, Ballot, Command, Event, Facts, MessageKind, NodeId, NodeSet, UiText};
 use crate::protocol::multi_paxos::MultiPaxos;
+use crate::protocol::paxos::Paxos;
 use crate::protocol::paxos::message::{PREPARE, PROPOSE};
-use crate::protocol::paxos::{Paxos, RETRY};
 use crate::protocol::raft::Raft;
 use crate::sim::Simulation;
 use std::collections::BTreeSet;
-
-/// The highest round or term for which a run is built. A node needs one timeout for each that it skips.
-pub(crate) const MAX_ROUND_OF_RUN: u64 = 100;
 
 /// What the user wrote after `given`, as far as the resulting state does not show it.
 #[derive(Clone, Copy, Debug)]
@@ -38,10 +35,20 @@ pub(crate) enum Occurrence {
     Possible(Witness),
     /// The state contradicts a guarantee or an invariant.
     Impossible(UiText),
-    /// No run reaches the state, but it is consistent, so its futures are those of a correct cluster.
+    /// No run reaches the state, but its logs or proposals are consistent, so exact verdicts apply to them.
     Unreachable(UiText),
     /// It was neither confirmed nor refuted. The text says what was checked.
     Unknown(UiText),
+}
+
+impl Occurrence {
+    /// Why no run reaches the state, if it is refuted.
+    pub fn contradiction(&self) -> Option<&UiText> {
+        match self {
+            Occurrence::Impossible(reason) | Occurrence::Unreachable(reason) => Some(reason),
+            Occurrence::Possible(_) | Occurrence::Unknown(_) => None,
+        }
+    }
 }
 
 /// A run of Paxos that reaches the state.
@@ -61,6 +68,9 @@ pub(crate) fn occurrence(facts: &Facts, typed: Typed) -> Occurrence {
     let contradiction = if is_raft { raft::contradiction(facts) } else { paxos::contradiction(facts) };
     if let Some(reason) = contradiction {
         return Occurrence::Impossible(reason);
+    }
+    if is_raft && let Some(reason) = raft::early_commit(facts) {
+        return Occurrence::Unreachable(reason);
     }
     if let Some(violation) = facts.safety().violations.first() {
         return Occurrence::Impossible(violation.text());
@@ -190,24 +200,24 @@ impl Witness {
         promises
     }
 
-    /// The events of the run, which have been tried on a copy of an empty cluster.
-    pub(crate) fn events(&self, empty: &dyn Simulation) -> Option<Vec<Event>> {
-        let ballots = self.all_ballots();
-        if ballots.last().is_some_and(|last| last.round > MAX_ROUND_OF_RUN) {
-            return None;
-        }
-
-        // A node that has heard of a round starts a higher one, so all ballots of a round start before any is delivered.
+    /// For each ballot of the run, a sentence about it and its events, which have been tried on a copy of an empty cluster.
+    pub(crate) fn ballots(&self, empty: &dyn Simulation) -> Option<Vec<(UiText, Vec<Event>)>> {
         let mut driver = Driver::new(empty)?;
-        for same_round in ballots.chunk_by(|a, b| a.round == b.round) {
-            for &ballot in same_round {
-                driver.start_ballot(ballot, self.command_for(ballot))?;
-            }
-            for &ballot in same_round {
-                self.play_ballot(ballot, &mut driver)?;
-            }
+        let mut ballots = Vec::new();
+        for ballot in self.all_ballots() {
+            driver.start_ballot(ballot, self.command_for(ballot))?;
+            let promisers = self.play_ballot(ballot, &mut driver)?;
+
+            let text = match self.find_played(ballot) {
+                Some(played) => UiText::plain("given.ballot-accepted")
+                    .with("acceptors", played.accepted_by)
+                    .with("value", self.command_for(ballot)),
+                None => UiText::plain("given.ballot-promised"),
+            };
+            let events = std::mem::take(&mut driver.events);
+            ballots.push((text.with("ballot", ballot).with("nodes", promisers), events));
         }
-        Some(driver.events)
+        Some(ballots)
     }
 
     /// The ballots in which something is accepted and those that are only promised, from the lowest.
@@ -225,13 +235,15 @@ impl Witness {
         }
     }
 
-    /// Delivers the messages of a ballot that has been started.
-    fn play_ballot(&self, ballot: Ballot, driver: &mut Driver) -> Option<()> {
+    /// Delivers the messages of a ballot that has been started. Returns the nodes that have received its Prepare.
+    fn play_ballot(&self, ballot: Ballot, driver: &mut Driver) -> Option<NodeSet> {
+        let mut promisers = NodeSet::default();
         let mut reached = NodeSet::default();
         if let Some(played) = self.find_played(ballot) {
             for node in played.promised_by.iter() {
                 let promise = driver.deliver_request(&PREPARE, ballot, node)?;
                 driver.apply(promise)?;
+                promisers.insert(node);
                 reached.insert(node);
             }
             for node in played.accepted_by.iter() {
@@ -244,9 +256,10 @@ impl Witness {
         for (node, acceptor) in self.nodes() {
             if !reached.contains(node) && acceptor.promised == Some(ballot) {
                 driver.deliver_request(&PREPARE, ballot, node)?;
+                promisers.insert(node);
             }
         }
-        Some(())
+        Some(promisers)
     }
 
     fn find_played(&self, ballot: Ballot) -> Option<&PlayedBallot> {
@@ -261,19 +274,16 @@ impl Witness {
 impl Driver {
     /// Makes a node ask for promises with this ballot, for a client that wants this value.
     fn start_ballot(&mut self, ballot: Ballot, value: Command) -> Option<()> {
-        let node = ballot.proposer;
+        // A given ballot may name a proposer that is not in the cluster.
+        let node = self.sim.config().all().find(|node| *node == ballot.proposer)?;
 
         // A node that is still proposing would reject the request.
         if self.active_ballot(node).is_some() {
             self.reboot(node)?;
         }
+        self.apply(Event::Order(node, AdminCommand::Ballot(ballot.round)))?;
         self.apply(Event::Request(node, value))?;
-
-        // Each retry raises the round.
-        while self.active_ballot(node)? < ballot {
-            self.apply(Event::Fire(node, &RETRY, None))?;
-        }
-        if self.active_ballot(node) == Some(ballot) { Some(()) } else { None }
+        (self.active_ballot(node) == Some(ballot)).then_some(())
     }
 
     /// Delivers a proposer's request. Returns the event that would deliver the reply.

@@ -29,10 +29,6 @@ pub(super) fn verdicts(facts: &Facts) -> Result<Vec<EntryVerdict>, Inexact> {
     }
 
     let mut entries = logs::verdicts_with(&logs, &senders(facts, &logs)).ok_or(Inexact::TooLarge)?;
-    if unsafe_commit(facts, &entries).is_some() {
-        return Err(Inexact::State);
-    }
-
     prefer_current_leader_as_threat(facts, &logs, &mut entries);
     Ok(entries)
 }
@@ -57,21 +53,22 @@ pub(super) fn has_entry(raft: &Raft, entry: &EntryVerdict) -> bool {
     raft.disk.log.term_at(entry.index) == Some(entry.term)
 }
 
-/// A reason why the state cannot occur. A cluster whose members can change is not checked.
+/// A reason why the logs cannot occur. A cluster whose members can change is not checked.
 pub(super) fn contradiction(facts: &Facts) -> Option<UiText> {
     if !has_fixed_members(facts) {
         return None;
     }
+    log_contradiction(facts, &logs_of(facts))
+}
 
-    let logs = logs_of(facts);
-    if let Some(reason) = log_contradiction(facts, &logs) {
-        return Some(reason);
-    }
-
+/// Describes an entry that a node has committed too early. The logs must have no [`contradiction`].
+pub(super) fn early_commit(facts: &Facts) -> Option<UiText> {
     // The search for the verdicts can take seconds, and only a committed entry could contradict them.
-    if rafts(facts).all(|raft| raft.commit_index == 0) {
+    if !has_fixed_members(facts) || rafts(facts).all(|raft| raft.commit_index == 0) {
         return None;
     }
+
+    let logs = logs_of(facts);
     let entries = logs::verdicts_with(&logs, &senders(facts, &logs))?;
     unsafe_commit(facts, &entries)
 }
@@ -128,7 +125,7 @@ fn leader_contradiction(leader: &Raft, follower: &Raft, logs: &[Vec<u64>]) -> Op
 }
 
 /// Describes an entry that a node regards as committed, although it can be lost.
-fn unsafe_commit(facts: &Facts, entries: &[EntryVerdict]) -> Option<UiText> {
+pub(super) fn unsafe_commit(facts: &Facts, entries: &[EntryVerdict]) -> Option<UiText> {
     for entry in entries.iter().filter(|entry| entry.verdict != Verdict::Safe) {
         let committer = rafts(facts).find(|raft| raft.commit_index >= entry.index && has_entry(raft, entry));
         if let Some(committer) = committer

@@ -13,10 +13,11 @@
 //! A plan proves nothing until it has been played, and neither does the lack of one: some logs need an entry that has
 //! since been overwritten everywhere, and no plan has such an entry.
 
-use super::occurrence::MAX_ROUND_OF_RUN;
 use crate::model::{NodeId, NodeSet, majority};
 use std::collections::BTreeMap;
 
+/// The highest term for which a run is planned. A node needs one timeout for each that it skips.
+const MAX_TERM: u64 = 100;
 /// The most entries that a plan appends, so that playing it stays quick.
 const MAX_ENTRIES: usize = 500;
 /// How many states a search may visit.
@@ -80,7 +81,7 @@ impl LeaderWork {
 pub(super) fn plan(goal: &[NodeGoal]) -> Option<Vec<Campaign>> {
     let terms = goal.iter().flat_map(|node| [node.log.last().copied(), node.term]);
     let highest_term = terms.flatten().max().unwrap_or(0);
-    if highest_term > MAX_ROUND_OF_RUN || count_entries(goal) > MAX_ENTRIES {
+    if highest_term > MAX_TERM || count_entries(goal) > MAX_ENTRIES {
         return None;
     }
 

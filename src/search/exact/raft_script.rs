@@ -2,28 +2,37 @@
 //! only if playing it gives those logs.
 //!
 //! A partition decides who hears a node. Each step ends with `settle`, which drops the messages to all others, so no
-//! message outlives its term.
+//! message outlives its term. A comment says what the commands below it do, in their order.
 
 use super::raft_plan::{Campaign, LeaderWork, NodeGoal, plan};
 use super::raft_state::rafts;
 use super::runs_protocol;
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
-use crate::model::text::join;
+use crate::model::text::{join, number};
 use crate::model::{Command, Facts, Log, NodeId, NodeSet, UiText};
+use crate::protocol::raft::explain::planting::parse_progress;
 use crate::protocol::raft::{BATCH, Raft, Role};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+// The catalog keys of texts about one, two or more consecutive numbers.
+const GAP: [&str; 3] = ["given.gap-one", "given.gap-two", "given.gap"];
+const LOSES: [&str; 3] = ["given.loses-one", "given.loses-two", "given.loses"];
+const APPENDS: [&str; 3] = ["given.appends-one", "given.appends-two", "given.appends"];
 
 /// A script that has been played, and has led to the given logs.
 #[derive(Debug)]
 pub(crate) struct RaftScript {
-    lines: Vec<Line>,
+    pub lines: Vec<Line>,
     /// Whether it sets `batch=1`, which the user's cluster does not have.
     pub changes_batch: bool,
+    /// The typed fields that have other values at its end, as `given` takes them.
+    pub unmatched: String,
 }
 
+/// A line of a script that leads to a given state.
 #[derive(Debug)]
-enum Line {
+pub(crate) enum Line {
     Command(String),
     Comment(UiText),
     /// A comment that lists what a node does in a term.
@@ -32,6 +41,20 @@ enum Line {
         node: NodeId,
         actions: Vec<UiText>,
     },
+}
+
+impl Line {
+    /// The line as the script has it.
+    pub fn text(&self, catalog: &MessageCatalog) -> String {
+        match self {
+            Line::Command(command) => command.clone(),
+            Line::Comment(text) => format!("# {}", catalog.format(text)),
+            Line::Actions { term, node, actions } => {
+                let text = UiText::plain("given.term-actions").with("term", *term).with("node", *node);
+                format!("# {}", catalog.format(&text.with("actions", list_actions(actions, catalog))))
+            }
+        }
+    }
 }
 
 impl RaftScript {
@@ -48,6 +71,10 @@ impl RaftScript {
         }
         let rafts: Vec<&Raft> = rafts(given).collect();
         let goal: Vec<NodeGoal> = rafts.iter().map(|raft| goal_of(raft, setup)).collect();
+        // A typed vote may name a node that is not in the cluster.
+        if goal.iter().filter_map(|node| node.vote).any(|vote| vote.index() >= goal.len()) {
+            return None;
+        }
         let campaigns = plan(&goal)?;
 
         let mut work = campaigns.iter().filter_map(|campaign| campaign.work.as_ref());
@@ -67,8 +94,14 @@ impl RaftScript {
         let has_terms = goal.iter().any(|node| node.term.is_some());
         writer.comment(if has_terms { "given.logs-reached-terms" } else { "given.logs-reached" }.into());
 
-        let script = RaftScript { lines: writer.lines, changes_batch };
+        let mut script = RaftScript { lines: writer.lines, changes_batch, unmatched: String::new() };
         let end = play(&script.commands())?;
+        script.unmatched = unmatched_fields(setup, &end);
+        if !script.unmatched.is_empty() {
+            let text = UiText::plain("given.unmatched").with("fields", script.unmatched.clone());
+            script.lines.push(Line::Comment(text));
+        }
+
         let mut nodes = goal.iter().zip(rafts).zip(&end.nodes);
         nodes.all(|((goal, given), node)| has_reached(node.of(), goal, &given.disk.log)).then_some(script)
     }
@@ -80,18 +113,6 @@ impl RaftScript {
             Line::Comment(_) | Line::Actions { .. } => None,
         });
         join(commands, "\n")
-    }
-
-    /// The script with its comments.
-    pub fn lines(&self, catalog: &MessageCatalog) -> impl Iterator<Item = String> {
-        self.lines.iter().map(|line| match line {
-            Line::Command(command) => command.clone(),
-            Line::Comment(text) => format!("# {}", catalog.format(text)),
-            Line::Actions { term, node, actions } => {
-                let text = UiText::plain("given.term-actions").with("term", *term).with("node", *node);
-                format!("# {}", catalog.format(&text.with("actions", list_actions(actions, catalog))))
-            }
-        })
     }
 }
 
@@ -117,6 +138,39 @@ fn has_reached(raft: &Raft, goal: &NodeGoal, log: &Log) -> bool {
         && (!goal.is_leader || raft.role == Role::Leader)
 }
 
+/// The typed fields that no plan aims at, and that have other values at the end of a run: `n1 commit=2; n3 down`.
+fn unmatched_fields(setup: &Setup, end: &Facts) -> String {
+    let mut nodes = Vec::new();
+    for raft in rafts(end) {
+        let plants = setup.plants.iter().filter(|(node, _)| *node == raft.id);
+        let mut unmatched = Vec::new();
+        for (field, value, _) in plants.flat_map(|(_, fields)| fields) {
+            if field == "up" && value == "no" {
+                unmatched.push("down".into());
+            } else if !has_in_memory(raft, field, value) {
+                unmatched.push(format!("{field}={value}"));
+            }
+        }
+        if !unmatched.is_empty() {
+            nodes.push(format!("{} {}", raft.id, unmatched.join(" ")));
+        }
+    }
+    nodes.join("; ")
+}
+
+/// Whether a node has the typed value of a field that is kept in memory. It is true for any other field.
+fn has_in_memory(raft: &Raft, field: &str, value: &str) -> bool {
+    let progress = match field {
+        "commit" => return number(value) == Some(raft.commit_index),
+        "role" => return value == raft.role.name(),
+        "next_index" => &raft.next_index,
+        "match_index" => &raft.match_index,
+        _ => return true,
+    };
+    let indexes = parse_progress(value, raft.peers().collect()).unwrap_or_default();
+    indexes.into_iter().all(|(peer, index)| progress.get(peer) == index)
+}
+
 /// The term and the value of each entry. Given entries have no serial numbers to compare.
 fn contents(log: &Log) -> Vec<(u64, Option<Command>)> {
     log.entries().into_iter().map(|(_, entry)| (entry.term, entry.command)).collect()
@@ -136,36 +190,31 @@ fn list_actions(actions: &[UiText], catalog: &MessageCatalog) -> String {
     list
 }
 
-/// The clauses that say how a campaign goes.
-fn actions_of(campaign: &Campaign) -> Vec<UiText> {
-    let election = match (&campaign.work, campaign.voters.is_empty()) {
+/// The clause that says how an election goes.
+fn election(campaign: &Campaign) -> UiText {
+    let key = match (&campaign.work, campaign.voters.is_empty()) {
         (Some(_), false) => "given.is-elected",
         (Some(_), true) => "given.is-elected-alone",
         (None, false) => "given.is-not-elected",
         (None, true) => "given.is-not-elected-alone",
     };
-    let mut actions = vec![UiText::plain(election).with("voters", campaign.voters)];
-    let Some(work) = &campaign.work else { return actions };
+    UiText::plain(key).with("voters", campaign.voters)
+}
 
-    let appends = match work.new_length - work.old_length {
-        0 => None,
-        1 => Some("given.appends-one"),
-        2 => Some("given.appends-two"),
-        _ => Some("given.appends"),
+/// The text about the numbers from `first` to `last`, or `None` if there are none.
+fn about_range(keys: [&'static str; 3], first: u64, last: u64) -> Option<UiText> {
+    let key = match last.checked_sub(first)? {
+        0 => keys[0],
+        1 => keys[1],
+        _ => keys[2],
     };
-    if let Some(key) = appends {
-        actions.push(UiText::plain(key).with("first", work.old_length + 1).with("last", work.new_length));
-    }
+    Some(UiText::plain(key).with("first", first).with("last", last))
+}
 
-    let mut followers: BTreeMap<usize, NodeSet> = BTreeMap::new();
-    for copy in &work.copies {
-        followers.entry(copy.length).or_default().insert(copy.follower);
-    }
-    for (length, nodes) in followers {
-        let key = if length == 1 { "given.copies-one" } else { "given.copies" };
-        actions.push(UiText::plain(key).with("count", length).with("nodes", nodes));
-    }
-    actions
+/// The clause that says that some nodes receive the beginning of the leader's log, or `None` if there are none.
+fn copies(length: usize, nodes: NodeSet) -> Option<UiText> {
+    let key = if length == 1 { "given.copies-one" } else { "given.copies" };
+    (!nodes.is_empty()).then(|| UiText::plain(key).with("count", length).with("nodes", nodes))
 }
 
 /// A script that is being written, and the state that it has reached.
@@ -201,6 +250,21 @@ impl<'a> Writer<'a> {
         self.lines.push(Line::Comment(text));
     }
 
+    /// Writes a comment that lists what a node does, unless that is nothing.
+    fn describe(&mut self, term: u64, node: NodeId, actions: impl IntoIterator<Item = Option<UiText>>) {
+        let actions: Vec<UiText> = actions.into_iter().flatten().collect();
+        if !actions.is_empty() {
+            self.lines.push(Line::Actions { term, node, actions });
+        }
+    }
+
+    /// The clause that says that a leader reaches only its group, or `None` if that has all nodes.
+    fn cut_off(&self, group: NodeSet) -> Option<UiText> {
+        let others = NodeSet::full(self.given.len() as u8).without(group);
+        let key = if group.len() == 1 { "given.is-isolated" } else { "given.is-cut-off" };
+        (!others.is_empty()).then(|| UiText::plain(key).with("nodes", others))
+    }
+
     /// Separates a group from all other nodes.
     fn connect(&mut self, group: NodeSet) {
         if std::mem::replace(&mut self.connected, group) == group {
@@ -224,16 +288,11 @@ impl<'a> Writer<'a> {
         let Campaign { term, candidate, voters, .. } = *campaign;
 
         let first_unused = self.terms.iter().max()? + 1;
-        if first_unused < term {
-            self.comment_on_gap(first_unused, term - 1, candidate);
-            self.prepare(candidate, term);
-        }
+        self.lines.extend(about_range(GAP, first_unused, term - 1).map(Line::Comment));
 
-        let mut actions = actions_of(campaign);
-        if self.leaders.contains(candidate) {
-            actions.insert(0, "given.restarts".into());
-        }
-        self.lines.push(Line::Actions { term, node: candidate, actions });
+        let restart = self.leaders.contains(candidate).then(|| "given.restarts".into());
+        let lost_elections = about_range(LOSES, self.terms[candidate.index()] + 1, term - 1);
+        self.describe(term, candidate, [restart, lost_elections, Some(election(campaign))]);
         self.prepare(candidate, term);
 
         let copies = campaign.work.iter().flat_map(|work| &work.copies);
@@ -256,20 +315,8 @@ impl<'a> Writer<'a> {
             self.command(format!("deliver {}>{candidate} vote-reply", names(voters)));
         }
         self.leaders.insert(candidate);
-        self.copy_partially(candidate, work);
+        self.copy_partially(candidate, term, work);
         self.append_and_copy(candidate, term, work)
-    }
-
-    fn comment_on_gap(&mut self, first: u64, last: u64, candidate: NodeId) {
-        if self.leaders.contains(candidate) {
-            self.comment(UiText::plain("given.leader-restarts").with("node", candidate));
-        }
-        let key = match last - first {
-            0 => "given.gap-one",
-            1 => "given.gap-two",
-            _ => "given.gap",
-        };
-        self.comment(UiText::plain(key).with("first", first).with("last", last));
     }
 
     /// Takes a node to where its next timeout starts the election for `term`. Nobody hears its earlier elections.
@@ -293,9 +340,11 @@ impl<'a> Writer<'a> {
     }
 
     /// With `batch=1`, a leader backs up by one entry in each round trip, and then sends one entry in each.
-    fn copy_partially(&mut self, leader: NodeId, work: &LeaderWork) {
+    fn copy_partially(&mut self, leader: NodeId, term: u64, work: &LeaderWork) {
         for copy in work.partial_copies() {
             let follower = copy.follower;
+            self.describe(term, leader, [copies(copy.length, NodeSet::from_iter([follower]))]);
+
             let requests = (work.old_length - copy.common) + (copy.length - copy.common);
             for request in 0..requests {
                 if request > 0 {
@@ -314,7 +363,12 @@ impl<'a> Writer<'a> {
         let mut length = work.old_length;
         for &stop in stops.range(work.old_length..) {
             let unfinished = work.copies.iter().filter(|copy| copy.length >= stop);
-            self.connect(unfinished.map(|copy| copy.follower).chain([leader]).collect());
+            let group = unfinished.clone().map(|copy| copy.follower).chain([leader]).collect();
+            let receivers = unfinished.filter(|copy| copy.common < stop).map(|copy| copy.follower).collect();
+            let appends = about_range(APPENDS, length as u64 + 1, stop as u64);
+            self.describe(term, leader, [self.cut_off(group), appends, copies(stop, receivers)]);
+
+            self.connect(group);
             for index in length + 1..=stop {
                 let value = self.value(index as u64, term)?;
                 self.command(format!("write {leader} {value}"));

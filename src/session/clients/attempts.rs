@@ -37,7 +37,8 @@ impl Session {
     /// The fates of the writes at the current moment, whose facts are `facts`.
     pub(crate) fn fates<'a>(&'a self, facts: &'a Facts) -> Fates<'a> {
         // A state that was entered by hand may be one that no run produces.
-        let is_reachable = self.setup.plants.is_empty() || self.exact_outlook().is_ok();
+        let is_reachable = self.setup.plants.is_empty()
+            || self.exact_outlook().is_ok_and(|exact| !exact.has_unsafe_commit());
         Fates::new(self.present(), facts, is_reachable)
     }
 }

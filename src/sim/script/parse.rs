@@ -24,6 +24,7 @@ pub use self::words::{CommandWords, Word, rest, wrong};
 pub(crate) use self::hints::{verb_named, with_bugs};
 pub(crate) use self::names::{forms_of, shown_verb, stored_verb, verb_aliases, verb_names};
 pub(crate) use self::tidy::{leniently, verb as first_word};
+pub(crate) use self::tidy_state::Commas;
 
 use self::comments::without_comment;
 use self::hints::{unknown_verb, with_syntax};
@@ -221,7 +222,7 @@ fn loss(words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
 
 /// Parses a line. Returns `None` for an empty line or a comment.
 pub fn parse(line: &str, grammar: &Grammar) -> Result<Option<ScriptCommand>, Diagnostic> {
-    leniently(line, |line| parse_exactly(line, grammar))
+    leniently(line, Commas::EndNode, |line| parse_exactly(line, grammar))
 }
 
 /// Like [`parse`], for a line that is already tidy.
@@ -240,7 +241,7 @@ pub fn parse_cluster(line: &str) -> Result<Option<ClusterCommand>, Diagnostic> {
         return Ok(None);
     }
 
-    let command = leniently(line, |line| {
+    let command = leniently(line, Commas::EndNode, |line| {
         let mut words = CommandWords::new(line, 1);
         let _verb = words.next();
         cluster(&mut words)

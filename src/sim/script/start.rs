@@ -9,23 +9,29 @@
 
 use super::parse::{CommandWords, Grammar, Word, rest, wrong};
 use super::{InitialFields, ScriptCommand};
-use crate::model::text::number;
+use crate::model::text::{join, number};
 use crate::model::{Diagnostic, MAX_NODES, NodeId};
-use crate::protocol::PAPER_NAMES;
 use crate::protocol::plant::{self, EMPTY_SLOT};
+use crate::protocol::{Given, PAPER_NAMES};
 use std::fmt;
-use std::iter;
 
 /// The field that holds the proposals that a Paxos acceptor has accepted.
 const ACCEPTED: &str = "accepted";
 /// The fields whose value may follow without an `=`, as in `term 3`.
 const FIELDS_WITHOUT_SIGN: [&str; 5] = ["term", "commit", "promised", "accepted", "chosen"];
+/// The field that holds a log.
+const LOG: &str = "log";
+/// An extra field of `given` with a log as it was typed. It is there only if a typed value is the one that would have
+/// been generated, so that [`terms_of`] cannot tell them apart.
+const TYPED_LOG: &str = "typed log";
 
 /// The log that a `given` command lists for a node, as far as it has been parsed.
 #[derive(Default)]
 struct GivenLog {
     /// The entries, each as `term:command`.
     entries: Vec<String>,
+    /// The same entries, without the commands that were generated.
+    typed: Vec<String>,
     /// The column of the first entry.
     column: usize,
     /// The term of the last entry, or 0 if there is none.
@@ -53,11 +59,30 @@ impl GivenLog {
             }
             self.last_term = term;
 
+            self.typed.push(if command.is_empty() { term.to_string() } else { format!("{term}:{command}") });
+
             let index = self.entries.len() + 1;
             let command = if command.is_empty() { default_command(index, term) } else { command.into() };
             self.entries.push(format!("{term}:{command}"));
         }
         Ok(())
+    }
+
+    /// Adds the log to a node's fields. It comes first, because a node's term cannot be below that of its log.
+    fn add_to(self, fields: &mut InitialFields) {
+        let mut typed = self.typed.join(",");
+        if !self.entries.is_empty() {
+            fields.insert(0, (LOG.into(), self.entries.join(","), self.column));
+        }
+
+        let Some((_, log, column)) = fields.iter().find(|(field, ..)| field == LOG) else { return };
+        // A log in the form `log=1:a` has all its commands.
+        if self.entries.is_empty() {
+            typed.clone_from(log);
+        }
+        if terms_of(log) != typed {
+            fields.push((TYPED_LOG.into(), typed, *column));
+        }
     }
 }
 
@@ -65,10 +90,10 @@ impl Grammar {
     /// Parses `plant n1 term=7 vote=n2 log=1:a,1:b,4:c`. The protocol defines the fields.
     pub(super) fn plant(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
         let node = self.need_node(words)?;
-        let first = words.need("field")?;
 
+        // Releases up to 0.15 saved an empty node without any field.
         let mut fields = InitialFields::new();
-        for word in iter::once(first).chain(words) {
+        for word in words {
             self.add_field(word, &mut fields)?;
         }
         Ok(ScriptCommand::Plant(node, fields))
@@ -110,7 +135,7 @@ impl Grammar {
     }
 
     /// Returns a grammar that accepts nodes beyond the current cluster size.
-    pub(super) fn with_all_nodes(&self) -> Grammar {
+    pub(crate) fn with_all_nodes(&self) -> Grammar {
         Grammar { nodes: MAX_NODES, ..*self }
     }
 
@@ -138,6 +163,8 @@ impl Grammar {
                 fields.push((text.into(), value.text.into(), word.column));
             } else if text == "down" || text == "role=down" {
                 fields.push(("up".into(), "no".into(), word.column));
+            } else if has_proposals && self.profile.log.is_none() && text == EMPTY_SLOT {
+                // The acceptor has accepted nothing, which needs no field.
             } else if has_proposals && is_proposals(text) {
                 self.add_proposals(word, &mut fields)?;
             } else if text.contains('=') && !is_entries {
@@ -149,10 +176,7 @@ impl Grammar {
             }
         }
 
-        // The log comes first, because a node's term cannot be below that of its log.
-        if !log.entries.is_empty() {
-            fields.insert(0, ("log".into(), log.entries.join(","), log.column));
-        }
+        log.add_to(&mut fields);
         Ok(fields)
     }
 
@@ -237,17 +261,56 @@ fn default_command(index: usize, term: u64) -> String {
     format!("{index}{letters}")
 }
 
+/// The fields of a node in a `given` command, as the protocol takes them.
+pub(crate) fn without_typed_log(fields: &InitialFields) -> InitialFields {
+    fields.iter().filter(|(field, ..)| field != TYPED_LOG).cloned().collect()
+}
+
+/// The fields of a node in a `given` command, without the commands that were generated for its entries.
+pub(crate) fn as_typed(fields: &InitialFields) -> InitialFields {
+    let typed_log = fields.iter().find(|(field, ..)| field == TYPED_LOG);
+    let mut typed = without_typed_log(fields);
+    if let Some((_, log, _)) = typed.iter_mut().find(|(field, ..)| field == LOG) {
+        *log = typed_log.map_or_else(|| terms_of(log), |(_, typed_log, _)| typed_log.clone());
+    }
+    typed
+}
+
+/// Gives each entry without a command the one that was typed for the same index and term, or else a generated one.
+pub(crate) fn fill_values(typed: &Given) -> Given {
+    // If the typed commands differ, the choice among them must not depend on the order of the nodes.
+    let mut filled = typed.clone();
+    filled.sort_by_key(|(node, _)| *node);
+
+    let fields = filled.iter_mut().flat_map(|(_, fields)| fields);
+    let logs: Vec<&mut String> = fields.filter(|(field, ..)| field == LOG).map(|(_, log, _)| log).collect();
+    let entries: Vec<Vec<String>> =
+        logs.iter().map(|log| log.split(',').map(String::from).collect()).collect();
+
+    let with_value = |(offset, entry): (usize, &String)| {
+        let Some(term) = number(entry) else { return entry.clone() };
+        let mut at_same_index = entries.iter().filter_map(|log| log.get(offset));
+        let prefix = format!("{term}:");
+        let typed = at_same_index.find(|other| other.starts_with(&prefix));
+        typed.cloned().unwrap_or_else(|| prefix + &default_command(offset + 1, term))
+    };
+    for (log, own_entries) in logs.into_iter().zip(&entries) {
+        *log = join(own_entries.iter().enumerate().map(with_value), ",");
+    }
+    filled
+}
+
 /// Writes the shortest form that parses back to the same state.
 pub(super) fn write_given(given: &[(NodeId, InitialFields)], f: &mut fmt::Formatter<'_>) -> fmt::Result {
     f.write_str("given")?;
     for (index, (node, fields)) in given.iter().enumerate() {
         let separator = if index > 0 { ";" } else { "" };
         write!(f, "{separator} {node}")?;
-        for (field, value, _) in fields {
+        for (field, value, _) in as_typed(fields) {
             match (field.as_str(), value.as_str()) {
                 ("up", "no") => f.write_str(" down")?,
                 ("role", role) => write!(f, " {role}")?,
-                ("log", log) => write!(f, " {}", terms_of(log))?,
+                (LOG, log) => write!(f, " {log}")?,
                 (field, value) => write!(f, " {field}={value}")?,
             }
         }

@@ -4,6 +4,7 @@
 //! which the run can be resumed, and its result becomes the *notice*, a message that stays until the next key. A long
 //! command, such as `run until …`, runs in time slices between frames, and any key interrupts it.
 
+use super::given_run::GIVEN;
 use super::keys::has_log_per_node;
 use super::narration::Arrival;
 use super::pane::Pane;
@@ -159,6 +160,12 @@ impl Lab {
 
     /// Parses and runs a line that the user has typed.
     pub fn run_text(&mut self, line: String, catalog: &MessageCatalog) {
+        self.session.end_stored_script();
+        self.run_line(line, catalog);
+    }
+
+    /// Runs one line of a text. After a pasted `cluster` command with a format, the rest is a stored script.
+    fn run_line(&mut self, line: String, catalog: &MessageCatalog) {
         self.notice = None;
         match self.session.parse_strictly(&line) {
             Ok(Some(command)) => self.run_typed(command, &line, catalog),
@@ -169,7 +176,7 @@ impl Lab {
                 self.notice = Some(Notice::Info(advice.into()));
             }
             Err(error) => match file_to_open(&line) {
-                Some(file) => self.open_file(&file),
+                Some(file) => self.open(&file, catalog),
                 None => self.refuse(error),
             },
         }
@@ -203,6 +210,7 @@ impl Lab {
     /// Runs the lines of a text as typed commands. Those after a long command wait until it has finished.
     pub(crate) fn run_script(&mut self, script: &str, catalog: &MessageCatalog) {
         let before = self.checkpoint();
+        self.session.end_stored_script();
         self.commands.pending = script.lines().map(String::from).collect();
         self.run_pending(catalog);
         self.keep_checkpoint(before, self.is_running());
@@ -213,7 +221,7 @@ impl Lab {
         while !self.is_running()
             && let Some(line) = self.commands.pending.pop_front()
         {
-            self.run_text(line, catalog);
+            self.run_line(line, catalog);
             if self.has_refused() {
                 self.commands.pending.clear();
                 self.commands.was_refusal_typed = true;
@@ -249,6 +257,7 @@ impl Lab {
         }
 
         let begins_run = matches!(command, ScriptCommand::Cluster(_) | ScriptCommand::Reset);
+        let earlier_state = self.session.state_before(&command);
         let result = match self.session.start_multi_step(&command) {
             Ok(Some(running)) => {
                 self.commands.running = Some((running, before));
@@ -258,12 +267,17 @@ impl Lab {
             Ok(None) => self.session.run(command, &mut |_| {}),
             Err(stop) => Err(stop),
         };
-        match result {
-            Ok(Outcome::Done) if begins_run => {
+        match (&result, earlier_state) {
+            (Ok(Outcome::Done), Some(earlier_state)) => {
+                for line in self.session.stored_lines(&before.line, &earlier_state) {
+                    self.record(&line, &mut before.saved);
+                }
+            }
+            (Ok(Outcome::Done), None) if begins_run => {
                 self.look_around(|lab| lab.record(&before.line, &mut before.saved))
             }
-            Ok(Outcome::Done) => self.record(&before.line, &mut before.saved),
-            Ok(Outcome::Show(_)) | Err(_) => {}
+            (Ok(Outcome::Done), None) => self.record(&before.line, &mut before.saved),
+            (Ok(Outcome::Show(_)) | Err(_), _) => {}
         }
         self.finish(result, &before, source);
     }
@@ -286,9 +300,8 @@ impl Lab {
     pub(super) fn begin_run(&mut self, setup: Setup) -> Result<(), Diagnostic> {
         self.session.begin(setup.clone())?;
         self.commands.journal.line(&setup.versioned_line());
-        let initial_states = setup.plants;
-        for (node, fields) in initial_states {
-            self.commands.journal.line(&ScriptCommand::Plant(node, fields).to_string());
+        for command in setup.plant_commands() {
+            self.commands.journal.line(&command.to_string());
         }
         Ok(())
     }
@@ -301,6 +314,11 @@ impl Lab {
             // A bare `help` opens the palette, which lists all commands.
             Ok(Outcome::Show(Some(view))) if verb == "help" && view.text == verb => {
                 self.commands.pending_action = Some(Action::Menu(MenuKind::Palette));
+            }
+            Ok(Outcome::Show(Some(view)))
+                if view.text == GIVEN && self.session.script_to_given().is_some() =>
+            {
+                self.show_run_to_given();
             }
             Ok(Outcome::Show(view)) => {
                 self.notice =

@@ -39,7 +39,7 @@ fn other_pages(lab: &Lab) -> Vec<Page> {
     };
 
     let mut pages: Vec<Page> = match lab.panes.side() {
-        Some(Pane::Printed) => history_pages(lab)
+        Some(Pane::Printed) if !lab.shows_run_to_given() => history_pages(lab)
             .map(|name| Page { title: format!("pane.{name}"), open: Action::TogglePrintedView(name) })
             .collect(),
         Some(side) if GUARANTEES.contains(&side) => {

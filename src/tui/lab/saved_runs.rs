@@ -4,6 +4,7 @@
 //! still returns to the run that was shown before.
 
 use super::captions::Captions;
+use super::given_run::GIVEN;
 use super::selection::most_active_node;
 use super::{Lab, Notice, figure};
 use crate::diagram::logs::LogFigure;
@@ -13,7 +14,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::session::migrate::migrate;
 use crate::session::{Session, Stop};
 use crate::sim::parse::CommandWords;
-use crate::storage::files::{self, AtomicFile};
+use crate::storage::files::{self, AtomicFile, Kind};
 use crate::storage::save;
 use crate::tui::terminal::IN_BROWSER;
 use std::path::Path;
@@ -66,28 +67,23 @@ impl Lab {
         with_way_to_open(key, file)
     }
 
-    /// Opens a saved run. If that fails, the current run stays as it is.
-    pub(super) fn open_file(&mut self, file: &str) {
-        match self.continue_with_file(file) {
-            Ok((notice, captions)) => {
-                self.refresh();
-                self.show_captions(captions);
-                self.selection.node = most_active_node(&self.facts);
-                self.explain_last_phase();
-                // The new run may have ended a comparison, and the reason is the greater news.
-                if !self.has_refused() {
-                    self.notice = Some(Notice::Info(notice));
-                }
-            }
-            Err(stop) => self.refuse(stop),
+    /// Opens a saved run, or the run to the given state. If that fails, the current run stays as it is.
+    pub(super) fn open(&mut self, typed: &str, catalog: &MessageCatalog) {
+        if self.mode.task().is_some() {
+            return self.refuse(UiText::plain("notice.no-open-in-task"));
+        }
+        if typed == GIVEN && !is_file(typed) {
+            return self.open_run_to_given(catalog);
+        }
+
+        let plain = without_quoting(typed);
+        let file = if !is_file(typed) && is_file(&plain) { &plain } else { typed };
+        if let Err(stop) = self.open_file(file) {
+            self.refuse(stop);
         }
     }
 
-    /// Makes the run in a file the current one, and journals it. Returns what to tell the user.
-    fn continue_with_file(&mut self, file: &str) -> Result<(UiText, Captions), Stop> {
-        if self.mode.task().is_some() {
-            return Err(UiText::plain("notice.no-open-in-task").into());
-        }
+    fn open_file(&mut self, file: &str) -> Result<(), Stop> {
         if how_to_open(file) != OPEN_AT_PROMPT {
             return Err(with_way_to_open("notice.no-open", file).into());
         }
@@ -96,16 +92,50 @@ impl Lab {
         }
 
         let (opened, format_notice, captions) = read_run(file)?;
-        let earlier_run = self.session.run_name();
-        let has_steps = !self.session.history().is_empty();
+        let key = if self.session.history().is_empty() { "notice.opened" } else { "notice.opened-beside" };
+        let confirmation =
+            UiText::plain(key).with("file", String::from(file)).with("name", self.session.run_name());
+        self.show_opened(opened, captions)?;
+
+        // The new run may have ended a comparison, and the reason is the greater news.
+        if !self.has_refused() {
+            self.notice = Some(Notice::Info(format_notice.unwrap_or(confirmation)));
+        }
+        Ok(())
+    }
+
+    /// Makes the run of another session the current one, and journals it.
+    pub(super) fn show_opened(&mut self, opened: Session, captions: Captions) -> Result<(), Stop> {
         self.session.add_runs_of(opened)?;
         self.commands.journal.start_again(&self.session.script());
         self.is_stock = false;
 
-        let key = if has_steps { "notice.opened-beside" } else { "notice.opened" };
-        let confirmation = UiText::plain(key).with("file", String::from(file)).with("name", earlier_run);
-        Ok((format_notice.unwrap_or(confirmation), captions))
+        self.refresh();
+        self.show_captions(captions);
+        self.selection.node = most_active_node(&self.facts);
+        self.explain_last_phase();
+        Ok(())
     }
+}
+
+fn is_file(name: &str) -> bool {
+    files::kind(Path::new(name)) == Some(Kind::File)
+}
+
+/// A path without the quotes around it that Explorer adds, or the backslashes before spaces and signs that Finder adds.
+fn without_quoting(path: &str) -> String {
+    let in_quotes = ['"', '\''].into_iter().find_map(|quote| path.strip_prefix(quote)?.strip_suffix(quote));
+    if let Some(inner) = in_quotes {
+        return inner.into();
+    }
+
+    let mut plain = String::new();
+    let mut chars = path.chars().peekable();
+    while let Some(ch) = chars.next() {
+        let escaped = chars.next_if(|next| ch == '\\' && !next.is_alphanumeric());
+        plain.push(escaped.unwrap_or(ch));
+    }
+    plain
 }
 
 /// Replays a saved run. Also returns a notice if the release that saved it cannot be told.

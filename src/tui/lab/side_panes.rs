@@ -23,6 +23,7 @@ pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
         Pane::Verdicts => lab::verdicts::view::pane(cx, &mut rows),
         Pane::Clients => clients::table(cx, &mut rows),
         Pane::Guarantees => add_guarantees(cx, &mut rows),
+        Pane::Printed if cx.lab.shows_run_to_given() => lab::given_run::add_script(cx, &mut rows),
         Pane::Printed => add_printed(cx, cx.lab.panes.printed(), &mut rows),
         // The lab draws the other panes itself.
         _ => {}

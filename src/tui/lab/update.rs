@@ -99,7 +99,7 @@ pub fn perform(state: &mut State, action: Action) {
             lab.run(command);
             close_group_editor(screens);
         }
-        Action::Copy => match lab.copy(last_notice) {
+        Action::Copy => match lab.copy(lab.printed_text(last_notice, catalog)) {
             Ok(sequence) => *flow = Flow::Copy(sequence),
             Err(why) => lab.refuse(why),
         },
@@ -273,7 +273,10 @@ fn choose_in_matrix(screens: &mut Screens, choice: LinkChoice) {
 fn choose_in_form(screens: &mut Screens, choice: FormChoice, language: Language) {
     let Some((lab, Overlay::Form(form))) = screens.lab_and_overlay() else { return };
     let Some(script) = form.choose(choice, &lab.session) else { return };
-    lab.run_script(&script, language.catalog());
+    match form.misplaced_row() {
+        Some(error) => lab.refuse(error),
+        None => lab.run_script(&script, language.catalog()),
+    }
 
     // After an error, the form stays open and shows it.
     if !lab.has_refused() {

@@ -170,8 +170,11 @@ fn a_state_that_cannot_occur_is_explained_and_still_runs() {
         let said = warning(&commands).unwrap_or_default();
         assert!(said.contains(reason), "{given}: {said}");
         let session = run(&commands);
-        assert!(show(&session, "guarantees").starts_with("This initial state cannot occur. "), "{given}");
-        assert_eq!(session.exact_outlook().err(), Some(Inexact::State), "{given}");
+        assert!(show(&session, "guarantees").starts_with("This initial state cannot occur"), "{given}");
+
+        // The logs are consistent if only a commit index is wrong.
+        let inexact = (!given.contains("commit")).then_some(Inexact::State);
+        assert_eq!(session.exact_outlook().err(), inexact, "{given}");
     }
     for given in ["n1 1,2;n2 1,2;n3 1,3", "n1 1,2 term=2 vote=n2;n2 1,2 term=2 vote=n2;n3 1 term=2 vote=n2"] {
         assert_eq!(warning(&format!("cluster raft nodes=3; given {given}")), None, "{given}");

@@ -203,8 +203,9 @@ fn every_given_state_gets_a_verdict_with_its_real_reason() {
         // Green is accepted with ballot 2 and overwritten.
         ("paxos", "n1 1:red; n2 3:red; n3 4:green", "# This run"),
         ("paxos", "n1 2.1:red; n2 promised=1.1; n3 promised=1.2", "only n1 can have promised it"),
-        ("paxos", "n1 500:red; n2 500:red", "This initial state can occur.\nA run is printed only"),
-        ("paxos", "n1 500:red", "such as `n2 promised=500.n1`"),
+        ("paxos", "n1 500:red; n2 500:red", "n1 and n2 accept red.\nballot n1 500\n"),
+        ("paxos", "n1 500:red", "# Ballot 500.n1: n1 and n2 promise, and n1 accepts red."),
+        ("paxos", "n1 promised=7", "# Ballot 7.n1: n1 promises, but no value is proposed."),
         ("multi-paxos", "n1 -,1.1:a; n2 -,1.2:a; n3 -,1.3:b", "In slot 2, ballot 1.n3 cannot carry b."),
         ("multi-paxos", "n1 1.1:a chosen=1", "a cannot have been chosen"),
         ("multi-paxos", "n1 1.1:a chosen=1; n2 2.2:a", "Whether all can occur together was not checked"),

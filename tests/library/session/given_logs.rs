@@ -5,6 +5,7 @@ use crate::common::seeds::Seed;
 use crate::common::sessions::{played, session};
 use crate::common::tier::by_tier;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 use synod::i18n::Language;
 use synod::model::event::Groups;
 use synod::model::text::join;
@@ -17,19 +18,20 @@ use synod::sim::script::Placed;
 
 const FIGURE_7: &str = "n1 1,1,1,4,4,5,5,6,6,6; n2 1,1,1,4,4,5,5,6,6; n3 1,1,1,4; n4 1,1,1,4,4,5,5,6,6,6,6; \
     n5 1,1,1,4,4,5,5,6,6,6,7,7; n6 1,1,1,4,4,4,4; n7 1,1,1,2,2,2,3,3,3,3,3";
-const UNDECIDED: &str = "No contradiction was found. Whether a run reaches this state was not checked.\n";
+const UNDECIDED: &str =
+    "synod found no contradiction, but also no run that leads to this state. Its search is limited.\n";
 
 /// What the tests compare of a node.
 #[derive(Clone, Debug, PartialEq)]
-struct Node {
+pub(super) struct Node {
     /// The term and the value of each entry.
-    log: Vec<(u64, String)>,
-    term: u64,
-    vote: Option<NodeId>,
-    is_leader: bool,
+    pub log: Vec<(u64, String)>,
+    pub term: u64,
+    pub vote: Option<NodeId>,
+    pub is_leader: bool,
 }
 
-fn nodes_of(facts: &Facts) -> Vec<Node> {
+pub(super) fn nodes_of(facts: &Facts) -> Vec<Node> {
     let text = |node: &synod::model::NodeFacts, field| node.field(field).unwrap().to_string();
     let nodes = facts.nodes.iter().map(|node| {
         let entries = node.log().unwrap().entries().into_iter();
@@ -43,7 +45,7 @@ fn nodes_of(facts: &Facts) -> Vec<Node> {
     nodes.collect()
 }
 
-fn show(session: &Session, view: &str, language: Language) -> String {
+pub(super) fn show(session: &Session, view: &str, language: Language) -> String {
     session.show(Some(&Placed { text: view.into(), column: 1 }), language.catalog()).unwrap()
 }
 
@@ -63,42 +65,99 @@ fn names_in(text: &str) -> Vec<NodeId> {
     text.split([' ', ',', '.', ':']).filter_map(|word| word.parse().ok()).collect()
 }
 
-/// Checks a comment such as "Term 2: n1 is elected by n2, and appends entry 2." against the states around its commands.
-fn assert_comment_holds(comment: &str, commands: &[&str], before: &[Node], after: &[Node]) {
+/// The clauses of a comment begin with these words, in the order in which their commands can come.
+const CLAUSES: [&str; 7] =
+    ["restarts", "loses the", "is elected", "starts an", "is cut off from", "appends", "copies"];
+
+/// The clauses of a comment, each as its first words and the text after them.
+fn clauses(actions: &str) -> Vec<(&'static str, &str)> {
+    let starts = CLAUSES.iter().filter_map(|verb| Some((actions.find(&format!(" {verb}"))?, *verb)));
+    let starts: Vec<(usize, &str)> = starts.collect();
+    assert!(starts.is_sorted(), "{actions}");
+
+    let ends = starts.iter().skip(1).map(|(start, _)| *start).chain([actions.len()]);
+    starts
+        .iter()
+        .zip(ends)
+        .map(|((start, verb), end)| (*verb, &actions[start + verb.len() + 1..end]))
+        .collect()
+}
+
+/// The range that a text gives by its first and last number.
+fn range_in(text: &str) -> RangeInclusive<u64> {
+    let numbers = numbers_in(text);
+    numbers[0]..=numbers[numbers.len() - 1]
+}
+
+/// The state around the commands of a comment.
+struct Passage<'a> {
+    commands: &'a [&'a str],
+    before: Vec<Node>,
+    after: Vec<Node>,
+    /// The last `partition` or `heal` command so far.
+    network: &'a str,
+}
+
+/// Checks a comment such as "Term 2: n1 appends entry 2, and copies its first 2 entries to n3." It must name every
+/// restart, lost election and changed log, and the partition in which the logs change.
+fn assert_comment_holds(comment: &str, passage: &Passage<'_>) {
+    let Passage { commands, before, after, network } = passage;
     let (heading, actions) = comment.split_once(": ").unwrap();
     let term = numbers_in(heading)[0];
-    let candidate = names_in(actions)[0];
-    let own = &after[candidate.index()];
-    assert_eq!((own.term, own.is_leader), (term, actions.contains("is elected")), "{comment}");
-    assert_eq!(
-        actions.contains("restarts"),
-        commands.contains(&&*format!("restart {candidate}")),
-        "{comment}"
-    );
+    let node = names_in(actions)[0];
+    let (own_before, own) = (&before[node.index()], &after[node.index()]);
+    assert_eq!((own.term, own.is_leader), (term, !actions.contains("does not win")), "{comment}");
 
-    let mut lengths: Vec<Option<usize>> = vec![None; after.len()];
-    let (election, work) =
-        actions.split_at(actions.find("append").or(actions.find("copies")).unwrap_or(actions.len()));
-    let voters: NodeSet = names_in(election).into_iter().collect();
-    assert!(!own.is_leader || voters.len() > after.len() / 2, "{comment}");
-    for voter in voters.iter().map(|voter| &after[voter.index()]) {
-        assert_eq!((voter.term, voter.vote), (term, Some(candidate)), "{comment}");
-    }
-
-    let mut clauses = work.split("copies");
-    let appended = numbers_in(clauses.next().unwrap());
-    if let (Some(&first), Some(&last)) = (appended.first(), appended.last()) {
-        assert_eq!(before[candidate.index()].log.len() as u64 + 1, first, "{comment}");
-        lengths[candidate.index()] = Some(last as usize);
-    }
-    for clause in clauses {
-        for follower in names_in(clause) {
-            lengths[follower.index()] = Some(numbers_in(clause)[0] as usize);
+    let mut logs: Vec<_> = before.iter().map(|node| node.log.clone()).collect();
+    let mut timeouts = 0;
+    let mut unreached = NodeSet::default();
+    for (verb, text) in clauses(actions) {
+        match verb {
+            "restarts" => assert!(own_before.is_leader, "{comment}"),
+            "loses the" => {
+                assert_eq!(range_in(text), own_before.term + 1..=term - 1, "{comment}");
+                timeouts += range_in(text).count();
+            }
+            "is elected" | "starts an" => {
+                let voters: NodeSet = names_in(text).into_iter().chain([node]).collect();
+                assert!(!own.is_leader || voters.len() > after.len() / 2, "{comment}");
+                for voter in voters.iter().map(|voter| &after[voter.index()]) {
+                    assert_eq!((voter.term, voter.vote), (term, Some(node)), "{comment}");
+                }
+                timeouts += 1;
+            }
+            "is cut off from" if text.contains("all other") => {
+                unreached = NodeId::all(after.len() as u8).filter(|other| *other != node).collect();
+            }
+            "is cut off from" => unreached = names_in(text).into_iter().collect(),
+            "appends" => {
+                assert_eq!(
+                    range_in(text),
+                    own_before.log.len() as u64 + 1..=own.log.len() as u64,
+                    "{comment}"
+                );
+                logs[node.index()].extend_from_slice(&own.log[own_before.log.len()..]);
+            }
+            _ => {
+                for follower in names_in(text) {
+                    let copied = &logs[node.index()][..numbers_in(text)[0] as usize];
+                    assert_ne!(logs[follower.index()], copied, "{comment}");
+                    logs[follower.index()] = copied.to_vec();
+                }
+            }
         }
     }
-    for ((before, after), length) in before.iter().zip(after).zip(lengths) {
-        assert_eq!(before.log != after.log, length.is_some(), "{comment}");
-        assert!(length.is_none_or(|length| after.log == own.log[..length]), "{comment}");
+
+    assert!(logs.iter().eq(after.iter().map(|node| &node.log)), "{comment}");
+    let count = |verb: &str| commands.iter().filter(|command| command.starts_with(verb)).count();
+    assert_eq!(
+        (count("timeout"), count("restart")),
+        (timeouts, actions.matches("restarts").count()),
+        "{comment}"
+    );
+    if timeouts == 0 && count("settle") > 0 {
+        let other_group = network.split_once('|').map_or(Vec::new(), |(_, others)| names_in(others));
+        assert_eq!(unreached, other_group.into_iter().collect(), "{comment}");
     }
 }
 
@@ -108,6 +167,8 @@ fn replay(script: &str) -> Vec<Node> {
         script.trim_start_matches("# ").split("\n# ").map(|passage| Vec::from_iter(passage.lines()));
     let mut session = played(passages.next().unwrap()[1]);
     let mut described = BTreeSet::new();
+    let mut leaderless = BTreeSet::new();
+    let mut network = "heal";
 
     for passage in passages {
         let (comment, commands) = passage.split_first().unwrap();
@@ -116,16 +177,23 @@ fn replay(script: &str) -> Vec<Node> {
             session.read(command, &mut |_| {}).unwrap();
         }
         let after = nodes_of(&session.facts());
+        let is_network = |command: &&&str| command.starts_with("partition") || command.starts_with("heal");
+        let mut until_last_step = commands.iter().rev().skip_while(is_network);
+        let network_of_steps = until_last_step.find(is_network).map_or(network, |command| command);
+        network = commands.iter().rfind(is_network).map_or(network, |command| command);
 
-        let numbers = numbers_in(comment);
         if comment.contains("no leader") {
-            let terms = numbers[0]..=numbers[numbers.len() - 1];
-            assert!(!after.iter().any(|node| node.is_leader && terms.contains(&node.term)), "{comment}");
-            assert!(before.iter().zip(&after).all(|(before, after)| before.log == after.log), "{comment}");
-            assert!(terms.into_iter().all(|term| described.insert(term)), "{comment}");
+            assert!(commands.is_empty(), "{comment}");
+            assert!(
+                range_in(comment).all(|term| described.insert(term) && leaderless.insert(term)),
+                "{comment}"
+            );
         } else if comment.starts_with("Term") {
-            assert_comment_holds(comment, commands, &before, &after);
-            described.insert(numbers[0]);
+            assert!(!after.iter().any(|node| node.is_leader && leaderless.contains(&node.term)), "{comment}");
+            assert_comment_holds(comment, &Passage { commands, before, after, network: network_of_steps });
+            described.insert(numbers_in(comment)[0]);
+        } else {
+            assert!(commands.is_empty(), "{comment}");
         }
     }
 
@@ -136,7 +204,7 @@ fn replay(script: &str) -> Vec<Node> {
 }
 
 /// Prints the input if a test fails.
-struct Case<'a>(&'a str);
+pub(super) struct Case<'a>(pub &'a str);
 
 impl Drop for Case<'_> {
     #[allow(clippy::print_stderr, reason = "a failure must name its input")]
@@ -199,14 +267,17 @@ fn the_comments_answer_the_homework_in_each_language() {
     let session = played(&format!("cluster raft nodes=3\ngiven {given}"));
     let [english, chinese] = [Language::En, Language::Zh].map(|language| show(&session, "given", language));
     assert_eq!(
-        comments(&english)[1..4],
+        comments(&english)[1..7],
         [
             "Terms 1 to 4 have no leader.",
-            "Term 5: n1 is elected by n2, and appends entry 1.",
-            "Term 6: n1 restarts, is elected by n2, appends entry 2, and copies entry 1 to n2.",
+            "Term 5: n1 loses the elections for terms 1 to 4 while it is cut off, and is elected by n2.",
+            "Term 5: n1 is cut off from all other nodes, and appends entry 1.",
+            "Term 6: n1 restarts, and is elected by n2.",
+            "Term 6: n1 is cut off from n3, and copies entry 1 to n2.",
+            "Term 6: n1 is cut off from all other nodes, and appends entry 2.",
         ]
     );
-    assert_eq!(comments(&chinese)[2], "任期 5：n1 获得 n2 的选票而当选，追加条目 1。");
+    assert_eq!(comments(&chinese)[3], "任期 5：n1 与其他所有节点断开，追加条目 1。");
     assert_eq!(played(&english).script(), played(&chinese).script());
     assert!(show(&session, "outlook", Language::En).contains("`show given`"));
 }
@@ -300,7 +371,7 @@ fn random_event(sim: &dyn Simulation, loss: usize, random: &mut Numbers) -> Even
 }
 
 /// The nodes at the end of a random run in which something was written.
-fn random_state(random: &mut Numbers) -> Vec<Node> {
+pub(super) fn random_state(random: &mut Numbers) -> Vec<Node> {
     let size = 3 + random.below(5);
     let batch = random.one_of(&["batch=off", "batch=1"]);
     let loss = random.one_of(&[20, 50, 70, 90]);
@@ -333,7 +404,7 @@ fn notation(nodes: &[Node], mut is_detailed: impl FnMut() -> bool) -> String {
 }
 
 /// Changes one node. Values are left to `given`, because different ones would refute most changes at once.
-fn mutate(nodes: &mut [Node], random: &mut Numbers) {
+pub(super) fn mutate(nodes: &mut [Node], random: &mut Numbers) {
     let other = random.below(nodes.len());
     let other_log = nodes[other].log.clone();
     let node = &mut nodes[random.below(nodes.len())];
@@ -362,8 +433,14 @@ fn check_random_runs(runs: usize) {
         let longest = nodes.iter().map(|node| &node.log).max_by_key(|log| log.len()).unwrap();
         diverging += usize::from(nodes.iter().any(|node| !longest.starts_with(&node.log)));
 
-        logs += usize::from(is_confirmed(&cluster, &notation(&nodes, || false)));
-        states += usize::from(is_confirmed(&cluster, &notation(&nodes, || true)));
+        for (is_detailed, confirmed) in [(false, &mut logs), (true, &mut states)] {
+            let given = notation(&nodes, || is_detailed);
+            if is_confirmed(&cluster, &given) {
+                *confirmed += 1;
+            } else {
+                assert_eq!(answer(&cluster, &given), UNDECIDED, "a real state is refuted: {given}");
+            }
+        }
         mutate(&mut nodes, &mut random);
         mutants += usize::from(is_confirmed(&cluster, &notation(&nodes, || random.below(4) == 0)));
     }

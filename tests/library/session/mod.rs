@@ -14,6 +14,7 @@ mod expression_limits;
 mod expressions;
 mod fates;
 mod given;
+mod given_lines;
 mod given_logs;
 mod guarantees;
 mod history;

@@ -16,7 +16,7 @@ use crate::model::{
 };
 use crate::protocol::raft::extensions::joint;
 use crate::protocol::raft::message::{APPEND, SNAPSHOT, VOTE_REPLY};
-use crate::protocol::raft::{Raft, Role, SERIALS};
+use crate::protocol::raft::{Raft, Role, SERIALS, SIZE, WITNESSES};
 use std::collections::BTreeSet;
 
 /// The number of most recent entries whose outcome is examined.
@@ -107,14 +107,20 @@ fn servers(facts: &Facts) -> impl Iterator<Item = &Raft> {
 /// Two prospects for each recent entry: that it is committed, and either that it is safe or that it is lost.
 fn prospects(facts: &Facts) -> Vec<Prospect> {
     let safe_logs = [safely_committed(facts), shared_prefix(facts)];
+    let safe_length = safe_logs[0].last_index().max(safe_logs[1].last_index());
+    let has_fixed_members = facts.config.number(&SIZE).is_none() && facts.config.number(&WITNESSES).is_none();
+    let is_plain_raft = has_fixed_members && !may_have_bugs(facts) && facts.lapse().is_none();
 
     let mut prospects = Vec::new();
     for (index, entry) in newest_entries(facts) {
         let is_safe = safe_logs.iter().any(|log| log.entry(index) == Some(&entry));
+        // Correct nodes can still overwrite a rival that a given state has committed too early.
+        let may_replace_rival =
+            is_plain_raft && index > safe_length && has_committed_rival(index, &entry, facts);
         let entry = IndexedEntry { index, entry };
 
         prospects.push(entry.commit_prospect());
-        prospects.push(if is_safe { entry.safe_prospect() } else { entry.loss_prospect() });
+        prospects.push(if is_safe { entry.safe_prospect() } else { entry.loss_prospect(may_replace_rival) });
     }
     prospects
 }
@@ -138,9 +144,12 @@ impl IndexedEntry {
     }
 
     /// A loss is undesirable, and it shows in the logs of the servers and not only in the safety history.
-    fn loss_prospect(&self) -> Prospect {
+    fn loss_prospect(&self, may_replace_rival: bool) -> Prospect {
         let IndexedEntry { index, entry } = self.clone();
-        let loss = self.prospect("lost", move |facts| is_lost(index, &entry, facts));
+        let loss = self.prospect("lost", move |facts| {
+            is_nowhere(index, &entry, facts)
+                || (!may_replace_rival && has_committed_rival(index, &entry, facts))
+        });
         Prospect { wanted: false, reads_nodes: true, ..loss }
     }
 
@@ -157,15 +166,14 @@ impl IndexedEntry {
     }
 }
 
-/// Whether an entry is gone for good: no log has it any more, or another entry is committed at its index.
-fn is_lost(index: u64, entry: &Entry, facts: &Facts) -> bool {
+/// Whether no log has an entry any more, or can still get it.
+fn is_nowhere(index: u64, entry: &Entry, facts: &Facts) -> bool {
     // A server that is still in the entry's term could get it from a message that is in flight.
-    let is_nowhere =
-        servers(facts).all(|raft| raft.disk.log.entry(index) != Some(entry) && raft.term() > entry.term);
-    if is_nowhere {
-        return true;
-    }
+    servers(facts).all(|raft| raft.disk.log.entry(index) != Some(entry) && raft.term() > entry.term)
+}
 
+/// Whether another entry is committed at the index of this one.
+fn has_committed_rival(index: u64, entry: &Entry, facts: &Facts) -> bool {
     let committed = &terms(facts.safety()).committed;
     let mut committed_logs = servers(facts).map(|raft| &raft.applied).chain([committed]);
     committed_logs.any(|log| log.entry(index).is_some_and(|rival| rival != entry))

@@ -116,7 +116,7 @@ fn plant_progress(raft: &mut Raft, field: Progress, value: &str) -> Result<(), P
 }
 
 /// Parses `n2:3,n3:1`, or one number for all peers. Returns `None` unless the text names only peers, and at least one.
-fn parse_progress(text: &str, peers: NodeSet) -> Option<Vec<(NodeId, u64)>> {
+pub(crate) fn parse_progress(text: &str, peers: NodeSet) -> Option<Vec<(NodeId, u64)>> {
     if peers.is_empty() {
         return None;
     }

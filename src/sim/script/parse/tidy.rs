@@ -8,7 +8,7 @@
 //! column at which it was typed.
 
 use super::chars::{Char, folded, pop_spaces, starts_with, text, trim_end, trim_start, value_follows};
-use super::tidy_state::{StateCommand, tidy_state};
+use super::tidy_state::{Commas, StateCommand, tidy_state};
 use super::{stored_verb, strip_comment};
 use crate::model::lookalike::{Rewritten, fold, fold_char, is_invisible};
 use crate::model::{Diagnostic, NodeId};
@@ -67,6 +67,7 @@ const VERBS_WITH_RANGES: [&str; 4] = ["run", "slow", "hold", "timeouts"];
 /// Parses a line as it is, or else tidied. An error refers to the line as it was typed.
 pub(crate) fn leniently<T>(
     line: &str,
+    commas: Commas,
     parse: impl Fn(&str) -> Result<T, Diagnostic>,
 ) -> Result<T, Diagnostic> {
     let is_always_tidied = CHECKED_LATER.contains(&verb(line).as_str());
@@ -74,7 +75,7 @@ pub(crate) fn leniently<T>(
         return Ok(parsed);
     }
 
-    let tidied = tidy(line);
+    let tidied = tidy(line, commas);
     parse(&tidied.text).map_err(|error| tidied.restore(error, line))
 }
 
@@ -91,7 +92,7 @@ pub(crate) fn verb(line: &str) -> String {
 }
 
 /// Tidies a line, and removes its comment.
-fn tidy(line: &str) -> Rewritten {
+fn tidy(line: &str, commas: Commas) -> Rewritten {
     let line = strip_comment(line).trim_end();
     let chars: Vec<Char> = line.chars().zip(1..).map(|(ch, column)| Char { ch, column }).collect();
 
@@ -100,7 +101,7 @@ fn tidy(line: &str) -> Rewritten {
     let (prompt, command) = chars.split_at(prompt_length);
 
     let mut tidied: Vec<Char> = prompt.iter().map(|typed| typed.replaced_by(' ')).collect();
-    tidied.extend(tidy_command(&join_verb(command)));
+    tidied.extend(tidy_command(&join_verb(command), commas));
     tidied.into_iter().map(|Char { ch, column }| (ch, column)).collect()
 }
 
@@ -123,13 +124,13 @@ fn starts_with_verb(chars: &[Char]) -> bool {
 }
 
 /// Tidies a command that has no prompt before it.
-fn tidy_command(chars: &[Char]) -> Vec<Char> {
+fn tidy_command(chars: &[Char], commas: Commas) -> Vec<Char> {
     let words: Vec<&[Char]> = chars.split(Char::is_space).filter(|word| !word.is_empty()).collect();
     let verb = verb(&folded_word(&words, 0));
     let first_argument = folded_word(&words, 1);
 
     match (verb.as_str(), first_argument.as_str()) {
-        ("given", _) => return tidy_state(chars, StateCommand::Given),
+        ("given", _) => return tidy_state(chars, StateCommand::Given(commas)),
         ("plant", _) => return tidy_state(chars, StateCommand::Plant),
         ("show", "why" | "why-not") => {
             // In `show why-not propose n1 red`, the verb, the pane and the question come before any value.

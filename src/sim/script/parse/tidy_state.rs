@@ -4,8 +4,9 @@
 //! rewritten from left to right, and what a sign means depends on its neighbors:
 //!
 //! - A colon ends a node's name, or else begins a client's value, as in the entry `1:Tea`. A value is kept as it is.
-//! - A comma separates the items of a list, or else two fields.
+//! - A comma separates the items of a list, or else two fields or two nodes.
 //! - Brackets and a final period are dropped, but an acceptor's `A1: (4, tea)` is the proposal `4:tea`.
+//! - Outside a value, `⊥` is the dash that stands for nothing.
 
 use super::chars::{Char, folded, pop_spaces, text, trim_end, trim_start, value_follows};
 use crate::model::NodeId;
@@ -14,8 +15,17 @@ use crate::model::lookalike::{fold, fold_char};
 /// The two commands differ in that `given` describes several nodes, separated by semicolons.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum StateCommand {
-    Given,
+    Given(Commas),
     Plant,
+}
+
+/// What a comma before the name of a node means in `given`.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Commas {
+    /// It ends the previous node, as a semicolon does.
+    EndNode,
+    /// It is like any other comma. Stored scripts rely on that.
+    StayInNode,
 }
 
 /// Tidies a whole `given` or `plant` command.
@@ -47,6 +57,7 @@ impl Tidier<'_> {
             '(' if self.follows_acceptor() => self.rewrite_proposal(typed),
             '[' | '(' => self.drop_opening_bracket(typed),
             ']' | ')' => {}
+            '⊥' => self.tidied.push(typed.replaced_by('-')),
             '.' if trim_start(self.rest).is_empty() => {}
             _ => self.tidied.extend(typed.to_ascii().map(Char::lowercase)),
         }
@@ -76,9 +87,27 @@ impl Tidier<'_> {
 
     fn rewrite_comma(&mut self, comma: Char) {
         pop_spaces(&mut self.tidied);
-        let separator = if separates_fields(comma, self.rest) { ' ' } else { ',' };
+        let separator = if self.is_before_next_node() {
+            ';'
+        } else if separates_fields(comma, self.rest) {
+            ' '
+        } else {
+            ','
+        };
         self.tidied.push(comma.replaced_by(separator));
         self.rest = trim_start(self.rest);
+    }
+
+    /// Whether the state of another node follows, as in `A1: (4, fig), A2: -`. In `next_index=n2:3, n3:1` and in
+    /// `vote, n2 term=3`, the name belongs to a field.
+    fn is_before_next_node(&self) -> bool {
+        let previous = last_word(&self.tidied);
+        let is_vote = ["vote", "votedfor"].contains(&previous.trim_end_matches('='));
+        let takes_node = is_vote || previous.contains("index=");
+        let begins_node =
+            starts_with_node(self.rest) && peek(self.rest, "n1:".len()).ends_with([':', ' ', '(', '[']);
+
+        self.command == StateCommand::Given(Commas::EndNode) && begins_node && !takes_node
     }
 
     fn follows_acceptor(&self) -> bool {
@@ -129,7 +158,7 @@ impl Tidier<'_> {
     /// kind ends the value only if the colon was a lookalike too, or if `given` clearly continues after it. A period
     /// does only at the end of `given`.
     fn ends_value(&self, colon: Char, typed: Char, after: &[Char]) -> bool {
-        let is_given = self.command == StateCommand::Given;
+        let is_given = self.command != StateCommand::Plant;
         if !is_lookalike(typed) {
             return match typed.ch {
                 ',' => !continues_value(after),

@@ -11,8 +11,9 @@
 
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, wrap};
+use crate::model::lookalike::fold;
 use crate::model::text::{join, number};
-use crate::model::{Facts, MAX_NODES, NodeId};
+use crate::model::{Facts, MAX_NODES, NodeId, UiText};
 use crate::session::Session;
 use crate::sim::script::terms_of;
 use crate::tui::action::{Action, Binding, FormChoice, UiCommand, bind};
@@ -132,8 +133,12 @@ impl InitialNode {
     }
 
     /// What follows the node's name in a `given` command.
-    fn arguments(&self) -> Vec<String> {
-        let entries = self.entries.text();
+    fn arguments(&self, row: usize) -> Vec<String> {
+        let text = self.entries.text();
+        let entries = match split_name(&text) {
+            Some((node, entries)) if node.index() == row => entries,
+            _ => &text,
+        };
         let entries = entries.trim().split([' ', ',', '，', '、']).filter(|entry| !entry.is_empty());
         let mut arguments = vec![join(entries, ",")];
 
@@ -194,12 +199,20 @@ impl LogForm {
     fn given_command(&self) -> String {
         let mut states = Vec::new();
         for (index, node) in self.nodes.iter().enumerate() {
-            let arguments = node.arguments();
+            let arguments = node.arguments(index);
             if !arguments.is_empty() {
                 states.push(format!("n{} {}", index + 1, arguments.join(" ")));
             }
         }
         format!("given {}", states.join("; "))
+    }
+
+    /// The error for a row whose entries begin with the name of another node.
+    pub(crate) fn misplaced_row(&self) -> Option<UiText> {
+        NodeId::all(MAX_NODES).zip(&self.nodes).find_map(|(own, row)| {
+            let (named, _) = split_name(&row.entries.text())?;
+            (named != own).then(|| UiText::plain("given.other-row").with("node", own).with("other", named))
+        })
     }
 
     /// Applies a choice. Returns the commands if the run should start.
@@ -389,6 +402,15 @@ impl LogForm {
             painter.click(cell, Some(command(FormChoice::Cell(row, column))));
         }
     }
+}
+
+/// The node and the rest of a row that begins with a name, such as `S2: 1 1`.
+fn split_name(row: &str) -> Option<(NodeId, &str)> {
+    let row = row.trim_start();
+    let (name, rest) = row.split_at(row.find(|ch: char| !ch.is_alphanumeric()).unwrap_or(row.len()));
+    let name = fold(name).to_lowercase();
+    let node = name.parse().ok().or_else(|| NodeId::from_exam_name(&name))?;
+    Some((node, rest.trim_start().trim_start_matches([':', '：'])))
 }
 
 fn command(choice: FormChoice) -> UiCommand {

@@ -3,6 +3,7 @@
 mod crashes;
 mod elections;
 mod footer;
+mod given;
 mod help;
 mod input_method;
 mod key_hints;

@@ -64,7 +64,12 @@ fn the_lab_confirms_given_logs_and_captions_the_run_that_leads_to_them() {
 
     let view = Placed { text: "given".into(), column: 1 };
     let script = lab(&app).session.show(Some(&view), Language::En.catalog()).unwrap();
-    assert_eq!(lecture(&mut open(&script), &script, "→"), captions(&script));
+    let mut seen = lecture(&mut open(&script), &script, "→");
+
+    // The comment on the term without a leader shares its steps with the next one, so the two appear together.
+    let mut earlier = std::collections::BTreeSet::new();
+    seen.retain(|caption| earlier.insert(*caption));
+    assert_eq!(seen, captions(&script));
 }
 
 #[test]

@@ -1,0 +1,190 @@
+//! A given state in the lab: typing it, reading and watching the run to it, and resuming it.
+
+use crate::common::random::Numbers;
+use crate::common::tier::by_tier;
+use crate::screen::driver::press;
+use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, new_state, screen};
+use synod::i18n::Language;
+use synod::session::Session;
+use synod::sim::script::Placed;
+use synod::storage::journal;
+use synod::storage::settings::Settings;
+use synod::tui::action::{Action, UiCommand};
+use synod::tui::app::{Flow, State, update};
+
+const FIGURE_7: [&str; 7] = [
+    "S1: 1 1 1 4 4 5 5 6 6 6",
+    "S2: 1 1 1 4 4 5 5 6 6",
+    "S3: 1 1 1 4",
+    "S4: 1 1 1 4 4 5 5 6 6 6 6",
+    "S5: 1 1 1 4 4 5 5 6 6 6 7 7",
+    "S6: 1 1 1 4 4 4 4",
+    "S7: 1 1 1 2 2 2 3 3 3 3 3",
+];
+
+fn run(app: &mut App, line: &str) {
+    update::perform(app, UiCommand::Action(Action::RunText(line.into())));
+}
+
+fn answer(app: &App) -> String {
+    let view = Placed { text: "given".into(), column: 1 };
+    lab(app).session.show(Some(&view), app.language.catalog()).unwrap()
+}
+
+/// A text without the spaces and signs that wrapping and scrolling add.
+fn letters(text: &str) -> String {
+    text.chars().filter(|ch| ch.is_alphanumeric()).collect()
+}
+
+fn logs(app: &App) -> Vec<Vec<u64>> {
+    let logs = lab(app).facts.nodes.iter().map(|node| node.log().unwrap().entries());
+    logs.map(|entries| entries.iter().map(|(_, entry)| entry.term).collect()).collect()
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn figure_7_is_typed_read_and_watched_on_a_small_screen() {
+    for language in [Language::En, Language::Zh] {
+        let mut app = home_lab("raft", "`:cluster nodes=7` enter");
+        app.language = language;
+        for row in FIGURE_7 {
+            press(&mut app, &format!("`:given {row}` enter"));
+        }
+        let (script, given_logs) = (answer(&app), logs(&app));
+        let comments: Vec<String> =
+            script.lines().filter(|line| line.starts_with('#')).map(letters).collect();
+        assert!(comments.len() > 14, "{script}");
+
+        press(&mut app, "`:show given` enter");
+        let mut pages = String::new();
+        for _ in 0..3 {
+            pages += &letters(&screen(&mut app, NARROW));
+            press(&mut app, "pgdn");
+        }
+        assert_eq!(comments.iter().find(|comment| !pages.contains(*comment)), None);
+
+        press(&mut app, "`:open given` enter");
+        assert_eq!(lab(&app).facts.step, 0);
+        let mut frames = letters(&screen(&mut app, NARROW));
+        while lab(&app).session.history().has_future() {
+            press(&mut app, "→");
+            frames += &letters(&screen(&mut app, NARROW));
+        }
+        assert_eq!(comments.iter().find(|comment| !frames.contains(*comment)), None);
+        assert_eq!(logs(&app), given_logs);
+    }
+}
+
+#[test]
+fn the_script_in_the_pane_is_copied_and_its_run_is_left_for_the_given_state() {
+    let mut app = home_lab("raft", "`:given n1 1,2; n2 1` enter");
+    let copy = |app: &mut App| match app.act("copy") {
+        Flow::Copy(sequence) => sequence,
+        other => panic!("{other:?}"),
+    };
+    let saved_run = copy(&mut app);
+    press(&mut app, "`:show given` enter");
+    assert_shows(&mut app, "Term 1: n1 is elected by n2 and n3.");
+    assert!(copy(&mut app).len() > answer(&app).len().max(saved_run.len()));
+
+    press(&mut app, "`:open given` enter");
+    assert_shows(&mut app, "`:switch run-1` returns");
+    press(&mut app, "`:open given` enter");
+    assert_shows(&mut app, "This run began with empty disks.");
+    press(&mut app, "`:switch run-1` enter");
+    assert_eq!(logs(&app), [vec![1, 2], vec![1], vec![], vec![], vec![]]);
+}
+
+#[test]
+fn a_row_of_the_form_may_begin_with_its_own_name_only() {
+    let mut app = home_lab("raft", "`:given` enter");
+    app.paste("S1: 1 1 2\nn2 1 1\nS3：");
+    press(&mut app, "enter");
+    assert_eq!(logs(&app), [vec![1, 1, 2], vec![1, 1], vec![], vec![], vec![]]);
+
+    let mut app = home_lab("raft", "`:given` enter");
+    app.paste("S1: 1 1 2\nS3: 1");
+    press(&mut app, "enter");
+    assert_shows(&mut app, "The row of n2 begins with the name of n3.");
+    assert_shows(&mut app, "S1: 1 1 2");
+}
+
+#[test]
+fn a_path_opens_as_a_file_manager_quotes_it() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("my run (2).synod").display().to_string();
+    std::fs::write(&file, "cluster raft\ntimeout n1\n").unwrap();
+
+    let escaped = file.replace('\\', "/").replace(' ', "\\ ").replace('(', "\\(").replace(')', "\\)");
+    for typed in [format!("\"{file}\""), format!("'{file}' "), escaped] {
+        let mut app = home_lab("raft", "");
+        run(&mut app, &format!("open {typed}"));
+        assert_eq!(lab(&app).facts.step, 1, "{typed}");
+    }
+}
+
+/// Runs lines in a lab that continues this script, and checks that its journal leads to the same runs.
+fn assert_resumes(script: &str, lines: &[&str]) -> Session {
+    let folder = tempfile::tempdir().unwrap();
+    let settings = || Settings::read(Some(folder.path().into()));
+    let mut app = App(State { size: NARROW, ..new_state(Language::En, settings()) });
+    synod::tui::lab::update::open_session(&mut app, Session::from_script(script).unwrap().0, None);
+    for line in lines {
+        match *line {
+            "u" => press(&mut app, "u"),
+            line => run(&mut app, line),
+        }
+    }
+    run(&mut app, "loss 10%");
+
+    let state =
+        |session: &Session| (session.run_name(), session.history().len(), session.present().fingerprint());
+    let expected = state(&lab(&app).session);
+    drop(app);
+    let (resumed, warning) = journal::reopen(&settings()).unwrap();
+    assert_eq!((state(&resumed), warning), (expected, None), "{lines:?}");
+    resumed
+}
+
+#[test]
+fn a_resumed_run_has_the_state_that_was_filled_in_afresh() {
+    let stored = "cluster raft nodes=3 format=5";
+    for lines in [
+        &["given n1 1", "given n2 1,1,2", "given n3 1,1,4"][..],
+        &["given n1 1:x=3; n2 1"],
+        &["given n1 1:x=3; n2 1", "plant n1 log=1:1a"],
+        &["given S1: 1 1, S2: 1"],
+    ] {
+        assert_eq!(assert_resumes(stored, lines).contradiction(), None, "{lines:?}");
+    }
+    assert_resumes("cluster paxos format=5", &["given A1: (4, fig), A2: ⊥, A3: (6, lime)"]);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn any_sequence_of_given_states_is_resumed_as_it_ran() {
+    const LINES: [&str; 17] = [
+        "given n1 1",
+        "given n2 1,1,2",
+        "given n3 1,1,4",
+        "given n1 1:x=3, n3 1",
+        "given n2 1:1a,1:y",
+        "given n1 1,1 leader",
+        "given n3 1,3 term=5 vote=n2",
+        "given n2 -",
+        "given n2 1 commit=1 down",
+        "plant n3 log=1:1a,2:2b term=2 role=leader",
+        "plant n1 log=1:1a",
+        "plant n2 term=9",
+        "reset",
+        "timeout n1",
+        "add n4",
+        "switch run-1",
+        "u",
+    ];
+    let mut random = Numbers(3);
+    for _ in 0..by_tier(150, 2_000) {
+        let lines: Vec<&str> = (0..2 + random.below(7)).map(|_| random.one_of(&LINES)).collect();
+        assert_resumes("cluster raft nodes=3", &lines);
+    }
+}

@@ -1,0 +1,295 @@
+//! The verdict on given Raft logs rests only on what was typed, however that is split over lines.
+
+use super::given_logs::{Case, Node, mutate, random_state, show};
+use crate::common::random::Numbers;
+use crate::common::seeds::Seed;
+use crate::common::sessions::played;
+use crate::common::tier::by_tier;
+use synod::i18n::Language;
+use synod::model::NodeId;
+use synod::model::text::join;
+use synod::search::outlook::{OutlookSearch, ProspectStatus};
+use synod::session::Session;
+
+const ONE_PER_LINE: &str = "given n1 1\ngiven n2 1,1,2\ngiven n3 1,1,4";
+
+/// Which nodes are typed with some detail.
+#[derive(Clone, Copy)]
+enum Share {
+    None,
+    Some,
+    All,
+}
+
+impl Share {
+    const ALL: [Share; 3] = [Share::None, Share::Some, Share::All];
+
+    fn includes_next(self, random: &mut Numbers) -> bool {
+        match self {
+            Share::None => false,
+            Share::Some => random.below(2) == 0,
+            Share::All => true,
+        }
+    }
+}
+
+/// Each node as `given` takes it.
+fn typed_nodes(nodes: &[Node], values: Share, terms: Share, random: &mut Numbers) -> Vec<String> {
+    let mut typed = Vec::new();
+    for (id, node) in NodeId::all(nodes.len() as u8).zip(nodes) {
+        let has_values = values.includes_next(random);
+        let entries = node.log.iter().map(|(term, value)| match has_values && !value.is_empty() {
+            true => format!("{term}:{value}"),
+            false => term.to_string(),
+        });
+        let log = if node.log.is_empty() { "-".into() } else { join(entries, ",") };
+
+        let mut state = format!("{id} {log}");
+        if terms.includes_next(random) {
+            state += &format!(" term={}", node.term);
+            state.extend(node.vote.map(|vote| format!(" vote={vote}")));
+            state.extend(node.is_leader.then_some(" leader"));
+        }
+        typed.push(state);
+    }
+    typed
+}
+
+/// The nodes in a random order, with a line break before most of them.
+fn split_over_lines(typed: &[String], random: &mut Numbers) -> String {
+    let mut remaining = typed.to_vec();
+    let mut lines = String::new();
+    while !remaining.is_empty() {
+        lines += if lines.is_empty() || random.below(4) > 0 { "\ngiven " } else { "; " };
+        lines += &remaining.swap_remove(random.below(remaining.len()));
+    }
+    lines
+}
+
+fn answer(session: &Session) -> String {
+    show(session, "given", Language::En)
+}
+
+fn raft(lines: &str) -> Session {
+    played(&format!("cluster raft nodes=3\n{lines}"))
+}
+
+fn state_of(session: &Session) -> Vec<Node> {
+    super::given_logs::nodes_of(&session.facts())
+}
+
+#[track_caller]
+fn assert_opens_again(session: &Session) {
+    let reopened = played(&session.script());
+    assert_eq!(state_of(&reopened), state_of(session));
+    assert_eq!(reopened.contradiction().is_some(), session.contradiction().is_some());
+    assert_eq!(reopened.script(), session.script());
+}
+
+/// The answer, if a state is refuted. It must get the same answer on one line and on several, and open after it is saved.
+fn refusal(typed: &[String], random: &mut Numbers) -> Option<String> {
+    let cluster = format!("cluster raft nodes={}", typed.len());
+    let one_line = format!("{cluster}\ngiven {}", typed.join("; "));
+    let several_lines = cluster + &split_over_lines(typed, random);
+    let _case = Case(&several_lines);
+
+    let [one, several] = [&one_line, &several_lines].map(|script| played(script));
+    assert_eq!(answer(&one), answer(&several));
+    assert_opens_again(&one);
+    assert_opens_again(&several);
+    one.contradiction().map(|_| answer(&one))
+}
+
+/// `SYNOD_MONKEY_SEED` chooses other runs. Returns the number of mutated states that were refuted.
+fn check_random_runs(runs: usize) -> usize {
+    let mut random = Numbers(Seed::new_or(2).number);
+    let mut refuted_mutants = 0;
+    for run in 0..runs {
+        let mut nodes = random_state(&mut random);
+        for (index, values) in Share::ALL.into_iter().enumerate() {
+            let terms = Share::ALL[(run + index) % Share::ALL.len()];
+            let typed = typed_nodes(&nodes, values, terms, &mut random);
+            // If only some terms are typed, synod may assume wrong ones for the others, but must say so.
+            let is_excused = |text: &str| matches!(terms, Share::Some) && text.contains("that synod assumed");
+            assert!(refusal(&typed, &mut random).is_none_or(|text| is_excused(&text)), "{typed:?}");
+        }
+
+        // On one line and without values, a stored script has nothing but what was typed to refute.
+        (0..=run % 4).for_each(|_| mutate(&mut nodes, &mut random));
+        let terms = if run % 3 > 0 { Share::All } else { Share::None };
+        let typed = typed_nodes(&nodes, Share::None, terms, &mut random);
+        let stored =
+            played(&format!("cluster raft nodes={} format=5\ngiven {}", nodes.len(), typed.join(";")));
+        assert_eq!(refusal(&typed, &mut random).is_some(), stored.contradiction().is_some(), "{typed:?}");
+        refuted_mutants += usize::from(stored.contradiction().is_some());
+    }
+    refuted_mutants
+}
+
+#[test]
+fn a_sample_of_real_states_is_not_refuted_however_it_is_typed() {
+    check_random_runs(3);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn real_states_are_never_refuted_and_their_mutations_stay_refuted() {
+    assert!(check_random_runs(by_tier(60, 2_000)) > 5);
+}
+
+#[test]
+fn what_synod_has_filled_in_is_not_held_against_later_lines() {
+    for lines in [
+        ONE_PER_LINE,
+        "given n1 1:x=3; n2 1",
+        "given n2 1\ngiven n1 1:x=3",
+        "given n1 1\nreset\ngiven n2 1,1,2\nreset\ngiven n3 1,1,4",
+        "given n1 1\nplant n2 log=1:x\ngiven n3 1,2",
+        "given n1 1 leader\ngiven n2 1,2\ngiven n3 1,2",
+    ] {
+        assert!(answer(&raft(lines)).starts_with("# One run"), "{lines}");
+    }
+
+    let deposed = ["n1 2", "n2 1,1", "n3 1,1", "n4 1,1", "n5 2 term=2 leader"].map(String::from);
+    let mut random = Numbers(1);
+    assert!((0..4).all(|_| refusal(&deposed, &mut random).is_none()));
+
+    let added = raft("given n1 1\nadd n4\ngiven n2 1:x=3");
+    assert_eq!(state_of(&added)[0].log, [(1, "x=3".into())]);
+}
+
+#[test]
+fn what_synod_has_filled_in_hides_no_contradiction() {
+    let first = "n1 2; n2 1,1; n3 1,1; n4 1,1 term=2; n5 1,1 term=2";
+    let with_separator = |separator| {
+        let given = format!("given {first}{separator} n6 - term=2; n7 - term=2");
+        answer(&played(&format!("cluster raft nodes=7\n{given}")))
+    };
+    assert!(with_separator(";").starts_with("This initial state cannot occur."));
+    assert_eq!(with_separator("\ngiven"), with_separator(";"));
+}
+
+#[test]
+fn a_state_that_is_not_refuted_keeps_what_was_filled_in_line_by_line() {
+    for lines in [
+        "given n3 1\ngiven n2 1",
+        "given n1 1:x=1; n2 1\nreset\ngiven n1 1",
+        "given n1 1:x=1; n2 1\nplant n1 log=1:1a",
+    ] {
+        let stored = played(&format!("cluster raft nodes=3 format=5\n{lines}"));
+        assert_eq!(stored.contradiction(), None, "{lines}");
+        assert_eq!(raft(lines).script(), stored.script(), "{lines}");
+    }
+}
+
+#[test]
+fn a_script_that_names_its_format_starts_from_the_state_that_it_always_had() {
+    for opening in ["cluster raft format=5", "cluster raft format=5\ncluster nodes=3"] {
+        let stored = played(&format!("{opening}\n{ONE_PER_LINE}"));
+        assert!(stored.script().contains("plant n1 log=1:1a term=1 vote=n1\n"), "{}", stored.script());
+        assert!(answer(&stored).contains("that synod assumed (`n1 term=1 vote=n1; "), "{}", answer(&stored));
+    }
+
+    let stored = played("cluster paxos format=5\ngiven A1: (4, fig), A2: 6");
+    assert!(stored.script().contains("accepted=4:fig,a2"), "{}", stored.script());
+}
+
+#[test]
+fn a_refusal_names_the_terms_that_it_assumes() {
+    for (lines, warning) in [
+        (
+            "given n1 1 leader; n2 1,2; n3 1,2",
+            "cannot occur with the terms that synod assumed (`n1 term=3`).",
+        ),
+        ("given n1 1 leader; n2 1,1; n3 1", "(`n1 term=1`)"),
+        (
+            "given n1 1; n2 1\nplant n3 log=1:1a,2:2b term=2 role=leader",
+            "(`n1 term=1 vote=n1; n2 term=1 vote=n1`)",
+        ),
+        ("given n1 1 term=3 leader; n2 1,2; n3 1,2", "(`n2 term=2; n3 term=2`). n1 cannot have won"),
+        ("given n1 1 term=3 leader; n2 1,2 term=3; n3 1,2 term=3", "cannot occur. n1 cannot have won"),
+        ("given n1 1:1a; n2 1:1b", "cannot occur. n1 and n2 both have"),
+        ("given n1 1:1a,1\ngiven n2 1:x,1:y", "their logs differ at index 1"),
+    ] {
+        assert!(answer(&raft(lines)).contains(warning), "{lines}: {}", answer(&raft(lines)));
+    }
+}
+
+#[test]
+fn a_saved_state_opens_whatever_its_nodes_have() {
+    for (protocol, given) in [
+        ("raft", "n1 1; n2 1; n3 -"),
+        ("raft", "n3 down; n3 -"),
+        ("raft", "n1 1 term=2 vote=n4"),
+        ("paxos", "n1 4:fig; n2 ⊥; n3"),
+        ("paxos", "n1 5.n7:red"),
+        ("multi-paxos", "n1 -; n2"),
+        ("two-phase-commit", "n2"),
+    ] {
+        let session = played(&format!("cluster {protocol} nodes=3\ngiven {given}"));
+        let saved = session.script();
+        assert!(saved.lines().all(|line| line.contains('=')), "older releases need a field: {saved}");
+        assert_eq!(show(&played(&saved), "cluster", Language::En), show(&session, "cluster", Language::En));
+        assert!(!answer(&session).is_empty());
+    }
+
+    let from_older_release = played("cluster raft nodes=3 seed=1 format=5\nplant n1 log=1:1a\nplant n3");
+    assert!(state_of(&from_older_release)[2].log.is_empty());
+}
+
+#[test]
+fn a_comma_before_a_node_ends_the_previous_one() {
+    for (protocol, typed, meant) in [
+        ("paxos", "A1: (4, fig), A2: ⊥, A3: ⊥", "n1 4:fig; n2; n3"),
+        ("paxos", "A1: (4, fig), A2: -, A3: (6, lime)", "n1 4:fig; n2; n3 6:lime"),
+        ("paxos", "A1：（4，fig），A2：⊥", "n1 4:fig; n2"),
+        ("paxos", "A1: (4, a2)", "n1 accepted=4:a2"),
+        ("raft", "S1: [1, 2], S2: [1], S3: ⊥", "n1 1,2; n2 1; n3"),
+        ("raft", "n1 1 vote n2, n2 1", "n1 1 vote=n2; n2 1"),
+        ("raft", "n1 1 vote, n2 term 1", "n1 1 vote=n2 term=1"),
+        ("raft", "n1 1 votedFor, n2 term 1", "n1 1 vote=n2 term=1"),
+        ("raft", "n1 1 leader next_index=n2:2, n3:1", "n1 1 leader next_index=n2:2,n3:1"),
+    ] {
+        let saved = |given| played(&format!("cluster {protocol} nodes=3\ngiven {given}")).script();
+        assert_eq!(saved(typed), saved(meant));
+    }
+    assert!(played("cluster paxos\ngiven n1 4:red,n2").script().ends_with("plant n1 accepted=4:red,n2\n"));
+}
+
+#[test]
+fn a_yes_names_the_typed_fields_that_its_run_does_not_match() {
+    for (given, unmatched) in [
+        ("n1 1 leader commit=0; n2 1 commit=1; n3 1 commit=1", Some("`n1 commit=0")),
+        (
+            "n1 1,1 leader next_index=n2:1; n2 1,1 down; n3 candidate",
+            Some("`n1 next_index=n2:1; n2 down; n3 role"),
+        ),
+        ("n1 1 leader commit=1 match_index=n2:1; n2 1 follower", None),
+    ] {
+        let script = answer(&raft(&format!("given {given}")));
+        let remark = script.lines().find_map(|line| line.strip_prefix("# This run does not match "));
+        assert_eq!(remark.is_some(), unmatched.is_some(), "{script}");
+        assert!(remark.zip(unmatched).is_none_or(|(remark, start)| remark.starts_with(start)), "{script}");
+    }
+}
+
+#[test]
+fn an_entry_that_was_committed_too_early_is_at_risk_as_is_its_rival() {
+    let session = played("cluster raft nodes=5\ngiven n1 1,2 commit=2; n2 1,2; n3 1,2; n4 1; n5 1,3");
+    let outlook = show(&session, "outlook", Language::En);
+    assert!(outlook.starts_with("This initial state cannot occur. n1 has committed index 2"), "{outlook}");
+    assert!(
+        outlook.contains("index 2, term 2: at risk") && outlook.contains("index 2, term 3: at risk"),
+        "{outlook}"
+    );
+
+    // With a violated guarantee the search is bounded, and the new leader's entry is still not lost.
+    let session = raft("given n1 1,2 commit=2; n2 1; n3 1,3 leader");
+    assert!(session.exact_outlook().is_err());
+    let search =
+        OutlookSearch::new(session.present(), synod::search::outlook::outlook_bounds(session.present()), 1);
+    let outcomes = search.outlook.prospects.iter().zip(&search.outlook.standings);
+    let losses: Vec<_> = outcomes.filter(|(outcome, _)| outcome.name == "lost").collect();
+    assert_eq!(losses.len(), 2);
+    assert!(losses.iter().all(|(_, status)| **status != ProspectStatus::Now));
+}
