@@ -5,34 +5,58 @@
 //! call is as long as those digits allow.
 
 use super::check::{FailingPrefix, Verdict, check};
-use super::operation::{MAX_TIME, Operation};
+use super::operation::{Action, Initial, MAX_TIME, Operation};
 use super::parse::{Doubt, History, Rounding};
+use crate::model::linearizability::budget::Limit;
+use std::cell::Cell;
+
+/// How often a short check may ask for the time. It has no deadline, because the first check may have used that up.
+const MAX_POLLS: u32 = 200;
 
 /// Notes a doubt if a violation does not survive longer calls. If only another violation does, the history gets those
-/// calls, so that the report blames the right operation.
+/// calls, so that the report blames the right operation. Fails if a limit is reached before that is known.
 pub(crate) fn reconsider_rounding(
     prefix: &mut FailingPrefix,
     history: &mut History,
     is_expired: &dyn Fn() -> bool,
-) {
-    let Some(rounding) = history.notes.rounding else { return };
+) -> Result<(), Limit> {
+    let Some(rounding) = history.notes.rounding else { return Ok(()) };
     let blamed = &prefix.operations[prefix.last];
-
     let operations = lengthened(&history.operations, rounding);
-    let Verdict::NotLinearizable(remaining) = check(&operations, &history.initial, is_expired) else {
-        history.notes.doubt = Some(Doubt::Rounding(blamed.line));
-        return;
-    };
-
-    // A line of JSON may hold many operations.
-    let other = &remaining.operations[remaining.last];
-    let is_same =
-        other.line == blamed.line && other.client == blamed.client && other.label() == blamed.label();
-    if !is_same {
-        *prefix = remaining;
-        history.operations = operations;
-        history.notes.has_lengthened_calls = true;
+    if fails_without_other_reads(blamed, &operations, &history.initial) {
+        return Ok(());
     }
+
+    match check(&operations, &history.initial, is_expired) {
+        Verdict::Undecided(limit) => return Err(limit),
+        Verdict::Linearizable(_) => history.notes.doubt = Some(Doubt::Rounding(blamed.line)),
+        Verdict::NotLinearizable(remaining) if is_same(&remaining.operations[remaining.last], blamed) => {}
+        Verdict::NotLinearizable(remaining) => {
+            *prefix = remaining;
+            history.operations = operations;
+            history.notes.has_lengthened_calls = true;
+        }
+    }
+    Ok(())
+}
+
+/// Whether a short check blames an operation even without the other reads, which could only add constraints. That
+/// confirms most violations, where longer calls would make the whole history too hard.
+fn fails_without_other_reads(blamed: &Operation, operations: &[Operation], initial: &Initial) -> bool {
+    let is_needed = |call: &&Operation| !matches!(call.action, Action::Read(_)) || is_same(call, blamed);
+    let needed: Vec<Operation> = operations.iter().filter(is_needed).cloned().collect();
+
+    let polls = Cell::new(0);
+    let is_used_up = || polls.replace(polls.get() + 1) >= MAX_POLLS;
+    match check(&needed, initial, &is_used_up) {
+        Verdict::NotLinearizable(prefix) => is_same(&prefix.operations[prefix.last], blamed),
+        Verdict::Linearizable(_) | Verdict::Undecided(_) => false,
+    }
+}
+
+/// Whether two operations are the same call, whatever its length. A line of JSON may hold many.
+fn is_same(one: &Operation, other: &Operation) -> bool {
+    one.line == other.line && one.client == other.client && one.label() == other.label()
 }
 
 /// Whether a history that is not linearizable may be so with longer calls.

@@ -111,11 +111,12 @@ fn a_doubt_names_the_option_that_would_decide() {
 fn another_reading_that_fails_only_as_rounded_is_not_said_to_agree() {
     let logged = |write, read| stale_read("level,time", &format!("INFO,{write}"), &format!("INFO,{read}"));
 
-    let text = output_of(&logged("10:00:00.010,9.5ms", "10:00:00.012,1.5ms"), &[], PASSES);
-    assert!(!text.contains("The verdict is the same"), "{text}");
-
-    let text = output_of(&logged("10:00:00.010,1.5ms", "10:00:00.020,9.5ms"), &[], UNDECIDED);
-    assert!(text.contains("With `--column time=end`, rounded times may explain"), "{text}");
+    for (write, read) in
+        [("10:00:00.010,9.5ms", "10:00:00.012,1.5ms"), ("10:00:00.010,1.5ms", "10:00:00.020,9.5ms")]
+    {
+        let text = output_of(&logged(write, read), &[], UNDECIDED);
+        assert!(text.contains("with `--column time=end`, the log has a violation that rounded"), "{text}");
+    }
 }
 
 #[test]
@@ -124,6 +125,41 @@ fn the_order_of_rows_shows_starts_despite_rounding() {
                time=2027-01-04T10:00:00.012Z level=INFO client=2 op=read value=1 duration=1.9ms\n\
                time=2027-01-04T10:00:00.005Z level=INFO client=3 op=write value=1 duration=8.6ms\n";
     output_of(log, &[], PASSES);
+}
+
+#[test]
+fn two_swapped_lines_of_a_logger_do_not_show_starts() {
+    let swapped = "time=10:00:00.201 level=INFO client=C op=get key=y value=nil duration=3ms\n\
+                   time=10:00:00.200 level=INFO client=D op=get key=y value=nil duration=3ms\n";
+    let write = "time=10:00:00.300 level=INFO client=A op=put key=x value=2 duration=20ms\n";
+    let stale = "time=10:00:00.315 level=INFO client=B op=get key=x value=nil duration=5ms\n";
+    let early = "time=10:00:00.290 level=INFO client=B op=get key=x value=2 duration=2ms\n";
+
+    for (log, as_ends) in
+        [([swapped, write, stale].concat(), FAILS), ([swapped, early, write].concat(), PASSES)]
+    {
+        assert!(output_of(&log, &[], UNDECIDED).contains("--column time=end"));
+        output_of(&log, &["--column", "time=end"], as_ends);
+    }
+}
+
+/// Many clients write and read a register within each millisecond, and the last read returns `value`.
+fn crowded_log(value: &str) -> String {
+    let mut numbers = Numbers(1);
+    let mut log = String::from("client,start,latency_ms,op,value\n");
+    let mut current = 0;
+    for call in 0..600_u64 {
+        let is_write = call == 0 || numbers.below(2) == 0;
+        current = if is_write { numbers.below(20) } else { current };
+        let (operation, time) = (if is_write { "put" } else { "get" }, 1_799_020_800_000 + call / 6);
+        log += &format!("c{call},{time},0,{operation},{current}\n");
+    }
+    log + &format!("reader,1799020800200,0,get,{value}\n")
+}
+
+#[test]
+fn a_read_that_fails_by_itself_needs_no_search_with_longer_calls() {
+    assert!(output_of(&crowded_log("99"), &["--seconds", "1"], FAILS).contains("nobody had written"));
 }
 
 #[test]

@@ -211,6 +211,17 @@ fn an_initial_state_comes_from_the_first_line_or_a_file_that_continues_none() {
 }
 
 #[test]
+fn a_harness_that_only_starts_a_node_does_not_take_its_initial_state_away() {
+    let start = json!({"time": 1, "kind": "restart", "node": "a", "states": {"a": {"up": true}}});
+    let timeout = with(line("a", "candidate", 3, Some("a")), json!({"time": 100, "kind": "timeout"}));
+    let (harness, own) =
+        ([header(), start], [header_with(json!({"a": state("follower", 2, None)})), timeout]);
+
+    assert_verdict(&harness, &own, "partly", false);
+    assert_verdict(&own, &harness, "partly", false);
+}
+
+#[test]
 fn a_run_that_version_0_14_saved_replays() {
     let [old, new] = restart_with_initial();
     let place = place_with(&[("run-1.jsonl", old), ("run-2.jsonl", new)]);

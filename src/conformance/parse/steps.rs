@@ -113,8 +113,8 @@ impl TraceReader {
         step.is_unchecked = line.is_by_operator() || is_state_unknown;
 
         if let Some(reported) = reported {
+            self.add_to_stretches(node, line.location, !reported.omitted.contains(Fields::TERM));
             self.add_state_to_last_step(node, reported);
-            self.add_to_stretches(node, line.location);
         }
         self.add_last_step_to_evidence(node);
         Ok(())

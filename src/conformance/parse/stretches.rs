@@ -15,11 +15,13 @@ pub(crate) struct Stretch {
     /// Whether the times show that it begins after the previous stretch has ended. Times that start over do not.
     pub is_later_by_time: bool,
     last_time: Option<f64>,
+    /// Whether one of its lines gives the node's term. A harness may only log that it has started the node.
+    has_term: bool,
 }
 
 impl TraceReader {
     /// Notes that a line has a state of this node.
-    pub(super) fn add_to_stretches(&mut self, node: NodeId, location: Location) {
+    pub(super) fn add_to_stretches(&mut self, node: NodeId, location: Location, has_term: bool) {
         if self.recording.files.len() == 1 {
             return;
         }
@@ -29,25 +31,32 @@ impl TraceReader {
         if let Some(current) = stretches.last_mut().filter(|stretch| stretch.last.file == location.file) {
             current.last = location;
             current.last_time = time;
+            current.has_term |= has_term;
             return;
         }
 
         let previous_time = stretches.last().and_then(|stretch| stretch.last_time);
         let is_later_by_time = previous_time.zip(time).is_some_and(|(previous, time)| previous < time);
-        stretches.push(Stretch { first: location, last: location, is_later_by_time, last_time: time });
+        stretches.push(Stretch {
+            first: location,
+            last: location,
+            is_later_by_time,
+            last_time: time,
+            has_term,
+        });
     }
 
     /// The files to take the initial states from in another pass, or `None` if this pass has taken the right ones.
     ///
     /// A node's state comes from the file with its first line, or else from the first file that continues no other.
-    /// The header of a continuation describes a later moment.
+    /// The header of a continuation describes a later moment. Stretches without a term do not count.
     pub(crate) fn better_initial_files(&self) -> Option<InitialFiles> {
         let stretches = &self.recording.stretches;
         let continuations: BTreeSet<u16> = stretches.values().flat_map(|own| continuations(own)).collect();
 
         let mut chosen = InitialFiles::new();
         for (node, offers) in &self.initial_offers {
-            let first_file = stretches.get(node).map(|own| own[0].first.file);
+            let first_file = stretches.get(node).and_then(|own| files_with_term(own).next());
             let own_offer = first_file.filter(|file| offers.contains(file));
             let other_offer = offers.iter().copied().find(|file| !continuations.contains(file));
             if let Some(file) = own_offer.or(other_offer) {
@@ -60,10 +69,14 @@ impl TraceReader {
     }
 }
 
+fn files_with_term(stretches: &[Stretch]) -> impl Iterator<Item = u16> {
+    stretches.iter().filter(|stretch| stretch.has_term).map(|stretch| stretch.first.file)
+}
+
 /// The files in which a node begins to write after its last line in another file. Files that it writes side by side
 /// do not continue each other.
 fn continuations(stretches: &[Stretch]) -> BTreeSet<u16> {
-    let files: Vec<u16> = stretches.iter().map(|stretch| stretch.first.file).collect();
+    let files: Vec<u16> = files_with_term(stretches).collect();
     let last_positions: BTreeMap<u16, usize> = files.iter().copied().zip(0..).collect();
     let Some(&first_end) = last_positions.values().min() else { return BTreeSet::new() };
 
