@@ -47,7 +47,7 @@ pub fn lab(
         (run.session, run.journal, run.warning)
     } else {
         let (session, notice) = start_session(arguments, &mut captions)?;
-        let journal = Journal::start(&settings, &session.script());
+        let journal = Journal::start(&settings, &session.script_to_continue());
         (session, journal, notice)
     };
     script::start_twin(&mut session, arguments.run.twin.as_deref())?;

@@ -74,6 +74,29 @@ impl Session {
         script.into_text()
     }
 
+    /// Like [`Session::script`], but with the blank runs too, so that later commands can name any run by its number.
+    pub(crate) fn script_to_continue(&self) -> String {
+        let others = self.other_runs.iter().map(|run| (run.number, &run.setup, &run.history, run.now()));
+        let mut runs: Vec<_> =
+            others.chain([(self.number, &self.setup, &self.history, self.now())]).collect();
+        runs.sort_by_key(|(number, ..)| *number);
+
+        let mut script = Script::default();
+        for &(number, setup, history, now) in &runs {
+            script.add_run(setup, history, now);
+            // The next `cluster` command would replace a blank run. The first one never is, unless it is alone.
+            if is_blank(setup, history) && number < runs.len() {
+                script.push(ScriptCommand::Switch(format!("{RUN_PREFIX}1")));
+            }
+        }
+
+        if self.number < runs.len() {
+            script.push(ScriptCommand::Switch(self.run_name()));
+            script.advance_clock(self.present().time(), self.now());
+        }
+        script.into_text()
+    }
+
     /// The other runs, oldest first. A blank run survives reading only at the end of a script, so it is left out unless
     /// it comes last.
     fn other_runs_to_save(&self) -> Vec<&StoredRun> {

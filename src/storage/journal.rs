@@ -122,7 +122,7 @@ fn replay(stored: &StoredJournal, settings: &Settings) -> Result<ReopenedRun, Di
 
     // The session's script would lack the commands that go back, and then the old journal would not become a copy.
     let keeps_text = stop.is_none() && can_be_continued(commands);
-    let beginning = if keeps_text { format!("{commands}\n") } else { session.script() };
+    let beginning = if keeps_text { format!("{commands}\n") } else { session.script_to_continue() };
     let mut journal = Journal::start(settings, &beginning);
     journal.resumed_from = Some(path.clone());
 

@@ -107,7 +107,7 @@ impl Lab {
     /// Makes the run of another session the current one, and journals it.
     pub(super) fn show_opened(&mut self, opened: Session, captions: Captions) -> Result<(), Stop> {
         self.session.add_runs_of(opened)?;
-        self.commands.journal.start_again(&self.session.script());
+        self.commands.journal.start_again(&self.session.script_to_continue());
         self.is_stock = false;
 
         self.refresh();

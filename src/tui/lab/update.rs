@@ -496,7 +496,7 @@ pub fn open_with_prompt(state: &mut State) {
 
 /// Opens a lab whose commands are journaled, with an optional notice.
 pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>) {
-    let journal = Journal::start(&state.settings, &session.script());
+    let journal = Journal::start(&state.settings, &session.script_to_continue());
     open_with_journal(state, session, journal, notice);
 }
 

@@ -161,9 +161,16 @@ fn a_resumed_run_has_the_state_that_was_filled_in_afresh() {
 }
 
 #[test]
+fn runs_keep_their_names_in_a_journal_that_begins_beside_a_blank_run() {
+    let blank_second_run = ["timeout n1", "reset", "switch run-1"];
+    let opened = ["given n1 1; n2 1", "open given", "switch run-2", "switch run-4"];
+    assert_resumes("cluster raft nodes=3", &[&blank_second_run[..], &opened].concat());
+}
+
+#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn any_sequence_of_given_states_is_resumed_as_it_ran() {
-    const LINES: [&str; 17] = [
+    const LINES: [&str; 19] = [
         "given n1 1",
         "given n2 1,1,2",
         "given n3 1,1,4",
@@ -180,6 +187,8 @@ fn any_sequence_of_given_states_is_resumed_as_it_ran() {
         "timeout n1",
         "add n4",
         "switch run-1",
+        "switch run-3",
+        "open given",
         "u",
     ];
     let mut random = Numbers(3);
