@@ -34,15 +34,22 @@ pub fn play(arguments: &PlayArguments, catalog: &'static MessageCatalog) -> Comm
     }
 
     let mut lines = LineReader::open(script.as_deref())?;
-    let verdict_prefix = if lines.prints_script() { "# " } else { "" };
+    let prints_script = lines.prints_script();
     let mut session = lines.start(protocol, &arguments.run.cluster)?;
     report::notices(&lines.notice, catalog);
     start_twin(&mut session, arguments.run.twin.as_deref())?;
 
     let columns = report::stdout_columns().filter(|columns| *columns >= MIN_WRAPPED_COLUMNS);
-    let mut player =
-        ScriptPlayer { catalog, out: Output::new(), quiet: arguments.quiet, columns, verdict_prefix };
+    let mut player = ScriptPlayer {
+        catalog,
+        out: Output::new(),
+        quiet: arguments.quiet,
+        columns,
+        prints_script,
+        held_verdict: None,
+    };
     let result = player.run_script(&mut session, &mut lines, arguments.run.twin.as_deref());
+    player.print_held_verdict();
     if session.twin().is_some_and(|twin| twin.hides_timer_bug(session.history())) {
         report::notice(&"versus.timeouts-copied".into(), catalog);
     }
@@ -67,8 +74,10 @@ struct ScriptPlayer {
     quiet: bool,
     /// The width at which steps are wrapped. Piped output has none, and keeps one line for each step.
     columns: Option<usize>,
-    /// Turns what `given` says into a comment, if the output is a script.
-    verdict_prefix: &'static str,
+    /// Whether the output is a script, in which what `given` says must be a comment.
+    prints_script: bool,
+    /// There, the verdict waits for the last `given` in a row. One about a part of the nodes would caption the whole run.
+    held_verdict: Option<String>,
 }
 
 impl ScriptPlayer {
@@ -124,6 +133,10 @@ impl ScriptPlayer {
     /// Runs one line. A command with many events is printed in parts.
     fn run_line(&mut self, session: &mut Session, line: &str) -> Result<(), Stop> {
         let Some(command) = session.parse_strictly(line)? else { return Ok(()) };
+        if !matches!(command, ScriptCommand::Given(_)) {
+            self.print_held_verdict();
+        }
+
         let Some(mut multi_step) = session.start_multi_step(&command)? else {
             return self.run_command(session, command);
         };
@@ -152,12 +165,26 @@ impl ScriptPlayer {
         }
 
         if sets_state {
-            let note = session.note_on_size(nodes_before).map(|note| self.catalog.format(&note));
-            for sentence in note.into_iter().chain(session.given_verdict(self.catalog)) {
-                self.out.line(format_args!("{}{sentence}", self.verdict_prefix));
+            if let Some(note) = session.note_on_size(nodes_before) {
+                self.print_about_state(&self.catalog.format(&note));
+            }
+            self.held_verdict = session.given_verdict(self.catalog);
+            if !self.prints_script {
+                self.print_held_verdict();
             }
         }
         Ok(())
+    }
+
+    fn print_held_verdict(&mut self) {
+        if let Some(verdict) = self.held_verdict.take() {
+            self.print_about_state(&verdict);
+        }
+    }
+
+    fn print_about_state(&mut self, sentence: &str) {
+        let prefix = if self.prints_script { "# " } else { "" };
+        self.out.line(format_args!("{prefix}{sentence}"));
     }
 
     /// Runs `action`, and prints a sentence for each event and each new difference in the comparison.

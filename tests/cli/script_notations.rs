@@ -97,3 +97,15 @@ fn the_output_of_a_file_with_show_given_is_a_script() {
         }
     }
 }
+
+#[test]
+fn a_saved_answer_has_no_verdict_on_a_part_of_the_nodes() {
+    let place = Place::new();
+    let logs = "cluster raft nodes=3\ngiven n1 1,1 commit=2\ngiven n2 1,1\ngiven n3 1\n";
+    place.write("verdicts.synod", logs);
+    assert!(place.synod(&["play", "verdicts.synod"]).good().contains("cannot occur"));
+
+    place.write("answer.synod", format!("{logs}show given\n"));
+    let answer = place.synod(&["play", "answer.synod"]).good();
+    assert!(answer.starts_with("# These logs can occur") && answer.matches("occur").count() == 1, "{answer}");
+}
