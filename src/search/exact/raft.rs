@@ -29,6 +29,13 @@ pub(super) fn verdicts(facts: &Facts) -> Result<Vec<EntryVerdict>, Inexact> {
     }
 
     let mut entries = logs::verdicts_with(&logs, &senders(facts, &logs)).ok_or(Inexact::TooLarge)?;
+
+    // No verdict fits an entry that a given state has committed, although no run would.
+    let mut doomed = entries.iter().filter(|entry| entry.verdict == Verdict::Doomed);
+    if doomed.any(|entry| unsafe_commit(facts, std::slice::from_ref(entry)).is_some()) {
+        return Err(Inexact::State);
+    }
+
     prefer_current_leader_as_threat(facts, &logs, &mut entries);
     Ok(entries)
 }

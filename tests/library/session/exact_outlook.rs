@@ -148,6 +148,14 @@ fn a_leader_starts_with_the_given_next_index_and_match_index() {
 }
 
 #[test]
+fn an_entry_that_a_given_state_has_committed_is_not_called_doomed() {
+    for given in ["n1 1 commit=1;n2 2;n3 2", "n1 1,1 commit=2;n2 1,2;n3 1,2"] {
+        let session = run(&format!("cluster raft nodes=3; given {given}"));
+        assert_eq!(session.exact_outlook().err(), Some(Inexact::State), "{given}");
+    }
+}
+
+#[test]
 fn a_state_that_cannot_occur_is_explained_and_still_runs() {
     for (protocol, given, reason) in [
         ("raft", "n1 1,1,2;n2 1,2;n3 1", "cannot begin at index 3 on n1 and at index 2 on n2"),
