@@ -1,13 +1,14 @@
 //! The section that lists the lab's earlier runs, and the label of the item that resumes the last one.
 
 use super::{HomeItem, RunHeader, RunRow};
+use crate::diagram::overview;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::model::text::join;
-use crate::storage::journal::Journal;
+use crate::session::Session;
 use crate::storage::journal::earlier_runs::{self, EarlierRun, LastRun};
 use crate::tui::app::State;
-use crate::tui::lab::Lab;
+use crate::why::given::qualify;
 use std::time::Duration;
 
 /// The units of an age, from the largest: their seconds, and the catalog keys of their texts.
@@ -15,10 +16,20 @@ const AGE_UNITS: [(u64, &str); 3] =
     [(24 * 60 * 60, "home.runs-days"), (60 * 60, "home.runs-hours"), (60, "home.runs-minutes")];
 
 impl RunHeader {
-    fn of(lab: &Lab) -> RunHeader {
+    /// It opens no lab, because that may search for the fates of a given state's entries.
+    fn of(session: &Session) -> RunHeader {
+        let history = session.history();
+        let mut summary = overview::at(history, history.cursor()).summary;
         // Outside its lab, the nodes of a trace do not have their own names.
-        let summary = if lab.session.own_names().is_some() { Vec::new() } else { lab.summary(0) };
-        RunHeader { protocol: lab.facts.profile.name, step: lab.facts.step, summary }
+        if session.own_names().is_some() {
+            summary.clear();
+        }
+
+        RunHeader {
+            protocol: session.setup().profile().name,
+            step: history.depth(history.cursor()),
+            summary: summary.into_iter().map(|fact| qualify(fact, history)).collect(),
+        }
     }
 }
 
@@ -56,13 +67,13 @@ pub(super) fn refresh(state: &mut State) {
 /// The header of a run. Only a journal that was not in the list before is replayed.
 fn header_of(run: &EarlierRun, state: &State) -> Option<RunHeader> {
     if run.is_open {
-        return state.previous_lab.as_deref().map(RunHeader::of);
+        return state.previous_lab.as_ref().map(|lab| RunHeader::of(&lab.session));
     }
 
     let mut replayed_rows = state.home.earlier_runs.iter().filter(|row| !row.run.is_open);
     match replayed_rows.find(|row| row.run.has_commands_of(run)) {
         Some(row) => row.header.clone(),
-        None => Some(RunHeader::of(&Lab::new(run.replay_if_short()?, Journal::default()))),
+        None => run.replay_if_short().as_ref().map(RunHeader::of),
     }
 }
 

@@ -5,9 +5,10 @@ use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::app::home::open;
 use crate::screen::driver::press_without_frames;
-use crate::screen::harness::{App, lab};
+use crate::screen::harness::{App, WIDE, lab, screen};
 use std::fs;
 use std::path::Path;
+use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::home::navigation::show_home;
 
 /// The most rows with which no run is deleted.
@@ -55,7 +56,13 @@ fn look_at_row(app: &mut App, index: usize) -> String {
     open_row(app, index);
     assert!(lab(app).notice.is_none(), "row {index}: {:?}", lab(app).notice);
     let script = lab(app).session.script();
+    let header = screen(app, WIDE).lines().next().unwrap().to_string();
+    let step = format!("step {}, ", lab(app).facts.step);
     leave(app);
+
+    // The row says what the header does.
+    let row = screen_reader_lines(app);
+    assert!(row[1].contains(&step) && header.contains(&row[2]), "{row:?}\n{header}");
     script
 }
 
