@@ -333,7 +333,10 @@ impl<'a> Search<'a> {
 
         let other_events = replace(&mut self.events, self.recast_events);
         let way = match self.try_script(from, script).await {
-            Some(way) => Some(self.with_fewer_offers(from, way).await),
+            Some(way) => {
+                let way = self.with_fewer_offers(from, way).await;
+                Some(self.sparing_bystanders(from, way).await)
+            }
             None => None,
         };
         self.recast_events = replace(&mut self.events, other_events);
@@ -345,6 +348,22 @@ impl<'a> Search<'a> {
         let script: Script = way.script.iter().map(all_arriving).collect();
         let simpler = self.try_script(from, &script).await;
         simpler.filter(|simpler| simpler.ending == way.ending).unwrap_or(way)
+    }
+
+    /// The way without the kills that it does not need. If the learner has already killed the author's victim, another node
+    /// gets that role. The kill of a leader stays, or else the next timeout would depose a healthy one.
+    async fn sparing_bystanders(&mut self, from: &Position, mut way: Way) -> Way {
+        let leader = from.sim.facts().newest_leader().map(|leader| leader.id);
+        for index in (0..way.script.len()).rev() {
+            if let Some(ScriptCommand::Event(Event::Crash(victim))) = way.script.get(index)
+                && Some(*victim) != leader
+            {
+                let script = [&way.script[..index], &way.script[index + 1..]].concat();
+                let shorter = self.try_script(from, &script).await;
+                way = shorter.filter(|shorter| shorter.ending == way.ending).unwrap_or(way);
+            }
+        }
+        way
     }
 
     /// Plays a script on copies of the cluster and the progress, up to a new ending or a miss.

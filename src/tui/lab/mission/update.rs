@@ -19,8 +19,7 @@ use crate::tui::lesson::update::save_progress;
 const OTHER_ENDING: [&str; 3] =
     ["mission.other-ending", "mission.other-ending-short", "mission.other-ending-shortest"];
 /// The forms of the notice after rewinding from an ending, from the longest.
-const ENDING_KEPT: [&str; 3] =
-    ["mission.ending-kept", "mission.ending-kept-short", "mission.ending-kept-alone"];
+const ENDING_KEPT: [&str; 2] = ["mission.ending-kept", "mission.ending-kept-short"];
 /// The columns of a row that are blank at its two ends.
 const MARGINS: u16 = 2;
 /// The columns of the check mark before a notice.
@@ -109,10 +108,13 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     let diverted_earlier = lab.mode.mission().and_then(|earlier| earlier.diverted_at);
     let diverted_at = is_diverted.then(|| diverted_earlier.unwrap_or(cursor));
 
+    let catalog = runner.language.catalog();
     let line = if stage == Stage::Open && diverted_at == Some(cursor) {
-        fitting_form(&OTHER_ENDING, columns.saturating_sub(MARGINS), runner)
+        let [.., shortest] = OTHER_ENDING;
+        let fitting = fitting_form(&OTHER_ENDING, columns.saturating_sub(MARGINS), runner);
+        fitting.unwrap_or_else(|| catalog.format(&about_goal(shortest, runner)))
     } else {
-        runner.language.catalog().format(&about_goal(key, runner).with("why", why.unwrap_or_default()))
+        catalog.format(&about_goal(key, runner).with("why", why.unwrap_or_default()))
     };
     let is_at_start = runner.mission_progress().is_some_and(|progress| progress.start == cursor);
     MissionStatus {
@@ -126,26 +128,21 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     }
 }
 
-/// After a rewind, says that the reached ending is kept, unless the lab already says that it earns no credit.
+/// After a rewind, says that the reached ending is kept, unless the lab already says that it earns no credit. The
+/// notice covers the goal, so it is left out where it cannot repeat that.
 pub(crate) fn confirm_kept_ending(runner: &Runner, lab: &mut Lab, columns: u16) {
     let has_ending = runner.mission_progress().is_some_and(|progress| progress.kept_goals() > 0);
     if runner.is_chained() && has_ending && !runner.has_played_ending() {
         let text = fitting_form(&ENDING_KEPT, columns.saturating_sub(MARGINS + MARK), runner);
-        lab.notice = Some(Notice::GoalReached(text));
+        lab.notice = text.map(Notice::GoalReached).or(lab.notice.take());
     }
 }
 
-/// The first of these texts about the current goal that fits into one row, or else the last. A second row would be taken
-/// from the explanation.
-fn fitting_form(keys: &[&'static str], room: u16, runner: &Runner) -> String {
-    let mut text = String::new();
-    for key in keys {
-        text = runner.language.catalog().format(&about_goal(key, runner));
-        if width(&text.replace('`', "")) <= room.into() {
-            break;
-        }
-    }
-    text
+/// The first of these texts about the current goal that fits into one row. A second row would be taken from the
+/// explanation.
+fn fitting_form(keys: &[&'static str], room: u16, runner: &Runner) -> Option<String> {
+    let mut texts = keys.iter().map(|key| runner.language.catalog().format(&about_goal(key, runner)));
+    texts.find(|text| width(&text.replace('`', "")) <= room.into())
 }
 
 fn about_goal(key: &'static str, runner: &Runner) -> UiText {

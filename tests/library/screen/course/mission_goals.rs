@@ -226,6 +226,14 @@ fn the_goals_row_says_that_the_other_ending_is_shown_and_then_that_it_is_kept() 
 }
 
 #[test]
+fn a_narrow_screen_keeps_the_goal_after_a_rewind() {
+    let mut app = open("mid-write", Language::En);
+    app.size = (70, 24);
+    press(&mut app, "1 k → → 2 t →*3 c enter →*3 R");
+    assert!(words(&mut app, (70, 24)).contains("Goal 3/3: Lose the $50"));
+}
+
+#[test]
 fn the_other_ending_is_announced_for_one_step_and_only_a_reached_one_is_kept() {
     let mut app = open("half-accepted", Language::En);
     assert_shows(&mut app, "space k c enter d d → →", "Other ending: Let just one node");

@@ -66,8 +66,23 @@ fn a_way_with_other_nodes_lets_all_messages_arrive_if_their_order_does_not_matte
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_way_with_other_nodes_kills_no_bystander() {
+    for keys in ["d d 1 k", "2 t 2 t → 2 k 1 k"] {
+        let mut app = open("mid-write", Language::En);
+        press_without_frames(&mut app, keys);
+
+        // These are the offers up to the first ending.
+        while !holds(&app, "told|length > 0") && ask_for_offer(&mut app) == MOVE {
+            press_without_frames(&mut app, "enter");
+            assert_ne!(last_event(&app).to_string(), "crash n3", "{keys}");
+        }
+    }
+}
+
+#[test]
 fn the_keys_of_the_duels_hint_work_after_the_first_proposal() {
-    for (language, first_key) in [(Language::En, "Hint: Press R"), (Language::Zh, "提示：按 R")] {
+    for (language, first_key) in [(Language::En, "Hint: Press R"), (Language::Zh, "先按 R")] {
         let mut app = open("duel", language);
         assert_shows(&mut app, "→*4 u H H", first_key);
         press(&mut app, "R 3 c enter → →");
