@@ -61,7 +61,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
             press(app, "k");
             assert_eq!(last_event(app), Event::Crash(node_of(hint)));
         }
-        "restart" | "no-majority" | "no-proposer" | "playing-restart" => {
+        "restart" | "restart-first" | "no-majority" | "no-proposer" | "playing-restart" => {
             press(app, "r");
             assert_eq!(last_event(app), Event::Restart(node_of(hint)));
         }
