@@ -163,6 +163,20 @@ fn a_read_that_fails_by_itself_needs_no_search_with_longer_calls() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_limit_in_the_search_with_longer_calls_is_reported_as_a_limit() {
+    // As written, the check ends at the stale read. With longer calls it goes on to these, which are too hard.
+    let mut log = stale_read("start", "09:59:58,0.5ms", "09:59:59,0.5ms");
+    for value in 0..60 {
+        log += &format!("W{value},10:00:02,5ms,put,{value}\nR{value},10:00:02,5ms,get,{value}\n");
+    }
+    log += "C,10:00:05,1ms,get,1\nC,10:00:07,1ms,get,2\n";
+
+    let text = output_of(&log, &["--seconds", "1"], UNDECIDED);
+    assert!(text.contains("Raise --seconds") && !text.contains("rounded"), "{text}");
+}
+
+#[test]
 fn a_client_that_overlaps_itself_either_way_is_no_evidence() {
     let log = "time=10:00:00.010 level=INFO client=1 op=write value=1 duration=10ms\n\
                time=10:00:01.000 level=INFO client=1 op=write value=2 duration=900ms\n\
