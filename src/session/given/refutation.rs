@@ -57,6 +57,13 @@ pub(super) fn is_refuted(setup: &Setup) -> bool {
     check(setup).contradiction().is_some()
 }
 
+/// Whether a variant of a refuted state is refuted too. The check can take seconds, so the same state is not checked
+/// again, unless [`check_start`] may have taken its reason from the fresh state.
+fn is_also_refuted(variant: &Setup, refuted: &Setup) -> bool {
+    let is_known = variant.has_plants_of(refuted) && refuted.refilled().is_none();
+    is_known || is_refuted(variant)
+}
+
 fn check(setup: &Setup) -> Occurrence {
     let facts = match setup.start() {
         Ok(start) => start.facts(),
@@ -133,7 +140,7 @@ fn earlier_filling_to_blame(setup: &Setup) -> Option<Vec<String>> {
     }
     assumed.sort();
 
-    let is_to_blame = !assumed.is_empty() && !is_refuted(&setup.filled_from(&kept));
+    let is_to_blame = !assumed.is_empty() && !is_also_refuted(&setup.filled_from(&kept), setup);
     is_to_blame.then_some(assumed)
 }
 
@@ -141,7 +148,7 @@ fn earlier_filling_to_blame(setup: &Setup) -> Option<Vec<String>> {
 fn missing_terms_to_blame(setup: &Setup, reason: &UiText) -> Option<Vec<String>> {
     let typed = setup.typed();
     let fresh = setup.filled_from(&typed);
-    if !is_refuted(&fresh) {
+    if !is_also_refuted(&fresh, setup) {
         return None;
     }
 
