@@ -152,6 +152,26 @@ fn heavy_a_change_that_alters_only_the_records_of_a_node_is_marked() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_a_change_that_alters_only_the_records_of_a_raft_server_is_marked() {
+    if !has_python() {
+        return;
+    }
+    let edits = &[(
+        r#"state["votes_granted"] = [me]"#,
+        r#"state["votes_granted"] = sorted({me, *state["votes_granted"]})"#,
+    )];
+    let change = Change { protocol: "raft", name: "keeps-votes", harm: Harm::Unsafe, edits };
+
+    let arguments = ["what-if", "raft", "--nodes", "5", "--steps", "30000"];
+    let out = with_server(&change).synod(&[&arguments[..], &SERVER].concat()).out;
+    assert_in_order(
+        &out,
+        &["violated", "CHANGE: ", "`votes_granted` = [", "unchanged node", "`votes_granted` = ["],
+    );
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn with_separate_roles_only_a_bug_fails_and_only_acceptors_are_counted() {
     let cluster = ["what-if", "paxos", "--nodes", "5", "--option", "acceptors=3", "--steps", "4000"];
     assert_in_order(&Place::new().synod(&cluster).out, &["no violation found", "never stuck"]);
