@@ -6,5 +6,6 @@
 pub(crate) mod comments;
 pub mod files;
 pub mod journal;
+pub(crate) mod lines;
 pub mod save;
 pub mod settings;

@@ -2,6 +2,7 @@
 
 use crate::i18n::{self, Language};
 use crate::model::Diagnostic;
+use crate::model::decoding::decode;
 use crate::model::source_files::is_source;
 use crate::storage::files;
 use std::collections::BTreeMap;
@@ -30,13 +31,12 @@ pub fn load(folder: &Path) -> Result<(), Diagnostic> {
 
 /// Reads and checks one catalog file. Its text is leaked, because catalogs live as long as the program.
 fn read_source(path: &Path) -> Result<&'static str, Diagnostic> {
-    let text = std::fs::read_to_string(path).map_err(|error| files::read_error(path, &error))?;
-    let text: &'static str = String::leak(text).trim_start_matches('\u{feff}');
+    let file = path.display().to_string();
+    let text = decode(&files::read(&file)?).valid().map_err(|invalid| invalid.error_in(&file))?;
+    let text: &'static str = String::leak(text);
 
     match i18n::check_source(text) {
         Ok(()) => Ok(text),
-        Err(why) => {
-            Err(Diagnostic::plain("error.read").with("file", path.display().to_string()).with("why", why))
-        }
+        Err(why) => Err(Diagnostic::plain("error.read").with("file", file).with("why", why)),
     }
 }

@@ -15,7 +15,7 @@ use crate::lesson::check::{self, CompletedSearch, Proof, TestedConclusion};
 use crate::lesson::file::{Fault, LessonFile};
 use crate::lesson::{Lesson, library, read::MAX_BYTES};
 use crate::measure::in_parallel;
-use crate::model::text::normalize_text;
+use crate::model::decoding::decode;
 use crate::model::{Diagnostic, ErrorKind};
 use crate::search;
 use crate::session::describe;
@@ -161,7 +161,7 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
     let search_threads = if sources.len() > 1 { 1 } else { threads };
     let mut checked = in_parallel(sources.len(), threads.min(sources.len()), |index| {
         let source = &sources[index];
-        let file = LessonFile::new(String::from_utf8_lossy(&normalize_text(&source.bytes)).into());
+        let file = LessonFile::new(decode(&source.bytes).text);
         let (lesson, proof) = check::read(&source.bytes, search_threads);
 
         let is_valid_draft =

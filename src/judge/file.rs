@@ -4,15 +4,15 @@
 //! [`TraceFile`]. That returns the lines as they are written, or sorted by time, since the threads of a program may
 //! write them out of order.
 
-use super::lines::{Lines, MAX_LINE_BYTES};
 use crate::catalog::{SCHEMA, TraceReader};
-use crate::conformance::{LinePreview, Renames, TraceClock};
+use crate::conformance::{LinePreview, Renames, TraceClock, describes_step};
 use crate::i18n::Language;
 use crate::model::Diagnostic;
+use crate::model::decoding::{Decoded, decode};
 use crate::session::describe;
 use crate::storage::files::{self, Kind};
+use crate::storage::lines::{Lines, MAX_LINE_BYTES};
 use serde::de::IgnoredAny;
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::io::{self, Cursor, Read};
@@ -23,8 +23,6 @@ use std::sync::Arc;
 const MAX_REORDERING: usize = 1000;
 /// How much of a pipe is kept in memory, in bytes, so that it can be read again.
 const MAX_PIPE_BYTES: u64 = 16 << 20;
-/// If files were concatenated, any line may begin with this.
-const BYTE_ORDER_MARK: char = '\u{feff}';
 
 /// A problem with a line of a trace file.
 #[derive(Debug)]
@@ -279,10 +277,9 @@ impl TraceFile {
     /// The next line with a JSON object. Other output is skipped and counted.
     fn next_as_written(&mut self) -> Result<Option<JsonLine>, TraceNote> {
         while self.read_into_buffer()? {
-            // The strict conversion is much faster, and nearly always succeeds.
-            let text = str::from_utf8(&self.buffer)
-                .map_or_else(|_| String::from_utf8_lossy(&self.buffer), Cow::Borrowed);
-            let text = text.trim_start_matches(BYTE_ORDER_MARK).trim();
+            // If files were concatenated, any line may begin with a byte order mark.
+            let Decoded { text, has_invalid_bytes } = decode(&self.buffer);
+            let text = text.trim();
             if text.is_empty() {
                 continue;
             }
@@ -300,7 +297,13 @@ impl TraceFile {
                 self.is_truncated = true;
                 return Ok(None);
             }
-            return Ok(Some(JsonLine { number: self.line, text: self.renames.apply(object).into() }));
+
+            // Two different values could otherwise be read alike.
+            let text: String = self.renames.apply(object).into();
+            if has_invalid_bytes && text.contains(char::REPLACEMENT_CHARACTER) && describes_step(&text) {
+                return Err(self.note(Diagnostic::plain("error.utf8")));
+            }
+            return Ok(Some(JsonLine { number: self.line, text }));
         }
         Ok(None)
     }

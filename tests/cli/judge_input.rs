@@ -32,9 +32,34 @@ fn every_encoding_and_line_end_gives_the_same_report() {
         format!("\u{feff}{windows}").into_bytes(),
         utf16(format!("\u{feff}{windows}"), u16::to_le_bytes),
         utf16(format!("\u{feff}{windows}"), u16::to_be_bytes),
-        utf16(windows.clone(), u16::to_le_bytes),
     ] {
         assert_eq!(synod(&[("run", &bytes[..])], &["judge", "run"], "").out, expected);
+    }
+}
+
+#[test]
+fn bytes_that_are_not_utf8_are_refused_in_a_step_and_harmless_in_other_output() {
+    let with_line = |line: &[u8]| {
+        let bytes = [votes_twice().as_bytes(), b"\n", line, b"\n"].concat();
+        synod(&[("run", &bytes[..])], &["judge", "run"], "")
+    };
+
+    let step = with_line(b"{\"kind\": \"client_request\", \"node\": \"a\", \"command\": \"x=M\xfcller\"}");
+    assert_eq!(step.code, Some(2), "{step:?}");
+    assert!(
+        step.err.starts_with("run:4:1: This line is not valid UTF-8. Save the file as UTF-8."),
+        "{step:?}"
+    );
+
+    let skipped: [&[u8]; 4] = [
+        b"caf\xe9 started",
+        b"{\"level\": \"info\", \"text\": \"caf\xe9 started\"}",
+        b"caf\xe9 {\"kind\": \"crash\", \"node\": \"a\"}",
+        b"{\"kind\": \"client_request\", \"node\": \"a\", \"command\": \"x=\xe9\xa2",
+    ];
+    for line in skipped {
+        let output = with_line(line);
+        assert!(output.code == Some(1) && output.out.starts_with("run:3: Raft does not allow"), "{output:?}");
     }
 }
 

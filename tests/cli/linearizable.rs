@@ -99,7 +99,7 @@ fn unreadable_input_gets_its_line_and_the_cause() {
             check_file(b"A 0 1 write x 1\nB 2 1 read x 1"),
             "history:2:5: The end time 1 is before the start time.",
         ),
-        (check_file(b"A 0 1 write x 1\nB 2 3 read x \xff"), "history:2:1: The input is not valid UTF-8."),
+        (check_file(b"A 0 1 write x 1\nB 2 3 read x \xff"), "history:2:1: This line is not valid UTF-8."),
         (
             check("0 :ok :read 1", &["--json"]),
             "-:1:1: Process 0 completes an operation that it has not invoked.",

@@ -3,6 +3,7 @@
 use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS, SCHEMA};
 use crate::cli::external_server::{LANGUAGES, ProgramLanguage};
 use crate::lesson::library::library;
+use crate::model::decoding::decode;
 use crate::model::text::{nearest, number};
 use crate::session::incidents;
 use crate::sim::parse::{first_word, is_blank};
@@ -82,7 +83,7 @@ pub fn file_kind(name: &str) -> Option<Kind> {
         return None;
     }
     let start = files::read_prefix(Path::new(name), PREFIX_BYTES).ok()?;
-    let start = String::from_utf8_lossy(&start);
+    let start = decode(&start).text;
     let first_line = start.lines().find(|line| !is_blank(line)).unwrap_or_default();
     let extension = Path::new(name).extension().unwrap_or_default();
 

@@ -7,7 +7,7 @@
 use super::{State, address, own_lesson, store};
 use crate::catalog::Setup;
 use crate::judge::{input, verdict};
-use crate::model::text::normalize_text;
+use crate::model::decoding::decode;
 use crate::model::{Diagnostic, UiText};
 use crate::progress::record::Progress;
 use crate::progress::store::{FILE, read_progress_file};
@@ -77,7 +77,7 @@ fn open_lesson_or_run(state: &mut State, name: &str) -> Result<(), Diagnostic> {
         return address::open_own(state, lesson, "");
     }
 
-    let script = String::from_utf8_lossy(&normalize_text(&bytes)).into_owned();
+    let script = decode(&bytes).valid().map_err(|invalid| invalid.error_in(name))?;
     address::open_script(state, &script)
         .map_err(|_| Diagnostic::plain("browser.unknown").with("file", String::from(name)))
 }
