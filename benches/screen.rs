@@ -1,7 +1,8 @@
 //! Measures the speed of the screen: `cargo bench --bench screen`.
 //!
 //! Each figure is measured in a pseudo-terminal or on a buffer. The reference is measured in the same run: a bare
-//! ratatui program that draws a frame, and another one for each key. Nothing here passes or fails.
+//! ratatui program that draws a frame, and another one for each key. Nothing here passes or fails. With the
+//! argument `journals`, it measures only what the number of recorded runs costs.
 
 #![allow(
     clippy::unwrap_used,
@@ -20,6 +21,7 @@ use ratatui::buffer::Buffer;
 use ratatui::crossterm::event::{self, Event, KeyCode};
 use ratatui::layout::Rect;
 use ratatui::widgets::Paragraph;
+use std::path::Path;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
@@ -45,6 +47,10 @@ fn main() {
     }
     println!("| what | measured | goal | yardstick of the same run |");
     println!("|---|---|---|---|");
+    journals();
+    if std::env::args().any(|argument| argument == "journals") {
+        return;
+    }
     first_frame();
     frames();
     keys();
@@ -113,7 +119,7 @@ fn bare_command() -> CommandBuilder {
     bare
 }
 
-fn synod_command(folder: &std::path::Path, arguments: &[&str]) -> CommandBuilder {
+fn synod_command(folder: &Path, arguments: &[&str]) -> CommandBuilder {
     let mut synod = CommandBuilder::new(env!("CARGO_BIN_EXE_synod"));
     synod.args(["--lang", "en", "--state-dir"]);
     synod.arg(folder);
@@ -141,6 +147,66 @@ fn first_frame() {
         "2 × bare",
         &format!("{:.2} × a bare ratatui program ({theirs:.1} ms)", ours / theirs),
     );
+}
+
+/// A state folder with this many journals.
+fn folder_with_journals(count: usize) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().unwrap();
+    let script = Session::from_script("cluster raft nodes=5\nstep 100\n").unwrap().0.script();
+    for number in 1..=count {
+        std::fs::write(folder.path().join(format!("lab-{number}.synod")), &script).unwrap();
+    }
+    folder
+}
+
+fn start_time(folder: &Path, arguments: &[&str]) -> Duration {
+    let program = Program::start(&synod_command(folder, arguments), SIZE);
+    let time = first_whole_frame(&program);
+    program.end();
+    time
+}
+
+/// The time that a lab takes to answer the key that creates its journal. That journal is removed again.
+fn first_key_time(folder: &Path, journal_count: usize) -> Duration {
+    let mut program = Program::start(&synod_command(folder, &["lab", "raft"]), SIZE);
+    first_whole_frame(&program);
+    program.rest(Duration::from_millis(200));
+    let time = answer(&mut program, b"k");
+    program.end();
+
+    std::fs::remove_file(folder.join(format!("lab-{}.synod", journal_count + 1))).unwrap();
+    time
+}
+
+/// The time to list a folder with the age of each file.
+fn listing_time(folder: &Path) -> Duration {
+    let start = Instant::now();
+    for entry in std::fs::read_dir(folder).unwrap() {
+        std::hint::black_box(entry.unwrap().metadata().unwrap());
+    }
+    start.elapsed()
+}
+
+fn journals() {
+    const FEW: usize = 20;
+    const MANY: usize = 5000;
+    let (few, many) = (folder_with_journals(FEW), folder_with_journals(MANY));
+
+    let compare = |what: &str, measure: fn(&Path, usize) -> Duration| {
+        let rounds = (0..15).map(|_| (measure(few.path(), FEW), measure(many.path(), MANY)));
+        let (with_few, with_many): (Vec<_>, Vec<_>) = rounds.unzip();
+        let listing = (0..15).map(|_| listing_time(many.path())).collect();
+        let [with_few, with_many, listing] = [with_few, with_many, listing].map(median).map(milliseconds);
+        row(
+            &format!("{what}, with {MANY} journals"),
+            &format!("{with_many:.1} ms"),
+            &format!("as with {FEW}, plus the listing"),
+            &format!("{with_few:.1} ms with {FEW} journals; {listing:.1} ms to list the folder"),
+        );
+    };
+    compare("start to the home screen", |folder, _| start_time(folder, &[]));
+    compare("start to a lab", |folder, _| start_time(folder, &["lab", "raft"]));
+    compare("a lab's first key", first_key_time);
 }
 
 /// A five-node Raft lab with logs, a full network, a node that is down, a cut link and a deposed leader.

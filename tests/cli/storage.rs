@@ -121,21 +121,6 @@ fn a_state_folder_that_was_never_writable_is_reported_until_the_end() {
 }
 
 #[test]
-fn a_reused_journal_is_written_from_its_start() {
-    let folder = tempfile::tempdir().unwrap();
-    let settings = synod::storage::settings::Settings::read(Some(folder.path().into()));
-    for _ in 0..21 {
-        let mut journal = synod::storage::journal::Journal::start(&settings, "cluster raft\n");
-        journal.line("crash n1");
-        assert!(!journal.take_write_failure());
-    }
-    for number in 1..=20 {
-        let text = std::fs::read_to_string(folder.path().join(format!("lab-{number}.synod"))).unwrap();
-        assert_eq!(text, "cluster raft\ncrash n1\n");
-    }
-}
-
-#[test]
 #[cfg(unix)]
 fn a_replaced_file_keeps_its_mode_despite_the_umask() {
     use std::os::unix::fs::PermissionsExt;

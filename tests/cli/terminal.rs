@@ -207,7 +207,7 @@ fn the_events_of_an_interrupted_command_are_stored() {
     terminal.get(":run 999999999ms\r", "Press any key to stop.");
     terminal.signal("KILL");
     terminal.end();
-    let journal = std::fs::read_to_string(state.path().join("state/lab-1.synod")).unwrap();
+    let journal = std::fs::read_to_string(state.path().join("state/lab-21.synod")).unwrap();
     // The journal records individual events, not the number of scheduler steps.
     let events: Vec<&str> = journal.lines().skip(1).filter(|line| !line.starts_with("at ")).collect();
     assert!(

@@ -88,17 +88,17 @@ pub fn open_state_file(path: &Path) -> io::Result<File> {
     File::options().create(true).read(true).append(true).open(path)
 }
 
-/// Opens one of the program's files to read, write and [`truncate`] it. Windows cannot truncate in append mode.
-pub fn open_for_update(path: &Path) -> io::Result<File> {
-    check_regular_file(path)?;
-    File::options().create(true).truncate(false).read(true).write(true).open(path)
+/// Creates a file and locks it until [`unlock`]. Fails if the path is taken.
+pub fn create_locked(path: &Path) -> io::Result<File> {
+    let file = File::create_new(path)?;
+    // Some file systems have no locks.
+    let _ = file.try_lock();
+    Ok(file)
 }
 
-/// Reads a file that has just been opened. On Windows, no other handle can read it while this one has the lock.
-pub fn read_opened(file: &mut File) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    file.read_to_end(&mut bytes)?;
-    Ok(bytes)
+/// The paths in a folder, in no particular order; none if it cannot be read.
+pub fn list(folder: &Path) -> Vec<PathBuf> {
+    std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path()).collect()
 }
 
 /// Shortens a file. The next write continues at its new end.
@@ -124,15 +124,11 @@ pub fn is_taken(path: &Path) -> bool {
     path.symlink_metadata().is_ok()
 }
 
-/// When a file was last written.
-pub fn modified(path: &Path) -> Option<WriteTime> {
-    path.metadata().and_then(|metadata| metadata.modified()).ok()
-}
-
 /// How long ago a file was last written. A time in the future counts as now.
 #[cfg(feature = "screen")]
 pub fn age(path: &Path) -> Option<Duration> {
-    Some(modified(path)?.elapsed().unwrap_or_default())
+    let (written, _) = stamp(path)?;
+    Some(written.elapsed().unwrap_or_default())
 }
 
 /// The modification time and length of a regular file; `None` for anything else.
@@ -164,11 +160,6 @@ fn is_free(attempt: Result<(), TryLockError>) -> bool {
     !matches!(attempt, Err(TryLockError::WouldBlock))
 }
 
-/// Tries to lock a file until [`unlock`]. Returns false if another process holds the lock.
-pub fn try_lock(file: &File) -> bool {
-    is_free(file.try_lock())
-}
-
 /// Releases the lock of a file. Closing it is not enough while another thread starts a program, because the new process
 /// briefly shares every open file.
 pub fn unlock(file: &File) {
@@ -188,7 +179,7 @@ pub fn is_unlocked(path: &Path) -> bool {
 pub fn lock(path: &Path) -> io::Result<File> {
     let file = open_state_file(path)?;
     let start = Instant::now();
-    while !try_lock(&file) && start.elapsed() < LOCK_TIMEOUT {
+    while !is_free(file.try_lock()) && start.elapsed() < LOCK_TIMEOUT {
         std::thread::sleep(LOCK_RETRY_INTERVAL);
     }
     Ok(file)

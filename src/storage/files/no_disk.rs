@@ -89,11 +89,6 @@ pub fn is_taken(path: &Path) -> bool {
     file_system().files.contains_key(path)
 }
 
-/// When a file was last written.
-pub fn modified(path: &Path) -> Option<WriteTime> {
-    file_system().files.get(path).map(|file| file.modified)
-}
-
 /// How long ago a file was last written, which cannot be told without a clock.
 #[cfg(feature = "screen")]
 pub fn age(_path: &Path) -> Option<std::time::Duration> {
@@ -154,24 +149,22 @@ pub fn open_state_file(path: &Path) -> io::Result<File> {
     Ok(File { path: path.into() })
 }
 
-/// Opens a file to read, write and [`truncate`] it.
-pub fn open_for_update(path: &Path) -> io::Result<File> {
+/// Creates a file, which needs no lock. Fails if the path is taken.
+pub fn create_locked(path: &Path) -> io::Result<File> {
+    if is_taken(path) {
+        return Err(ErrorKind::AlreadyExists.into());
+    }
     open_state_file(path)
 }
 
-/// Reads a file that has just been opened.
-pub fn read_opened(file: &mut File) -> io::Result<Vec<u8>> {
-    read_state_file(&file.path)
+/// The paths in a folder.
+pub fn list(folder: &Path) -> Vec<PathBuf> {
+    file_system().files.keys().filter(|path| path.parent() == Some(folder)).cloned().collect()
 }
 
 /// Shortens a file. The next write continues at its new end.
 pub fn truncate(file: &mut File, length: u64) -> io::Result<()> {
     file.set_len(length)
-}
-
-/// Always succeeds, because no other process can access these files.
-pub fn try_lock(_: &File) -> bool {
-    true
 }
 
 /// Does nothing, because there are no locks.

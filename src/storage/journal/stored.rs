@@ -1,13 +1,13 @@
 //! Reads the journals in the folder without replaying them, and finds the copies among them.
 //!
 //! A run that is resumed and continued gets a new journal, which begins with the text of the old one. The old one is then
-//! a *copy*: its whole text begins a newer journal, so deleting it loses no step.
+//! a *continued copy*, unless the newer journal goes on to begin another run, and so opens somewhere else.
 
 use super::{has_command, newest_first, read_commands};
 use crate::catalog;
 use crate::model::{MAX_NODES, Profile};
 use crate::sim::parse::{Grammar, parse, parse_cluster};
-use crate::sim::script::ClusterCommand;
+use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::storage::files;
 use std::path::{Path, PathBuf};
 
@@ -19,25 +19,37 @@ pub(super) struct StoredJournal {
     pub commands: String,
 }
 
-/// What the newer journals have of a journal. The kinds are in the order in which their files are reused.
+/// Whether a journal is a continued copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Standing {
-    /// A copy whose run a newer journal continues.
+pub enum Standing {
+    /// A newer journal has all its commands, and continues its run.
     Continued,
-    /// A copy after which the newer journals begin another run, so that they open somewhere else.
-    Replaced,
-    /// It is not a copy.
+    /// No other journal opens at its run.
     Unique,
 }
 
-/// The journals in a folder, the newest first, except those that another program still writes to. `open` is the one
-/// that this program has open, if any.
-pub(super) fn read_all(folder: &Path, open: Option<&StoredJournal>) -> Vec<(StoredJournal, Standing)> {
-    let journals: Vec<StoredJournal> = newest_first(folder).filter_map(|path| read(path, open)).collect();
+/// The journals that no window holds, in the order in which they can best be spared: continued copies before the others,
+/// and of each kind the oldest first. This reads all of them.
+pub fn least_needed_first(folder: &Path) -> Vec<(PathBuf, Standing)> {
+    let mut journals: Vec<_> =
+        read_each(newest_first(folder), None).map(|(journal, standing)| (journal.path, standing)).collect();
+    journals.reverse();
+    journals.sort_by_key(|(_, standing)| *standing);
+    journals
+}
 
-    let standing_at = |index: usize| journals[index].standing(&journals[..index]);
-    let standings: Vec<Standing> = (0..journals.len()).map(standing_at).collect();
-    journals.into_iter().zip(standings).collect()
+/// Reads journals one by one, except those that another window holds. `paths` begins with the newest. `open` is the
+/// journal that this window holds, if any.
+pub(super) fn read_each(
+    paths: impl Iterator<Item = PathBuf>,
+    open: Option<&StoredJournal>,
+) -> impl Iterator<Item = (StoredJournal, Standing)> {
+    let mut newer_journals = Vec::new();
+    paths.filter_map(move |path| read(path, open)).map(move |journal| {
+        let standing = journal.standing(&newer_journals);
+        newer_journals.push(journal.clone());
+        (journal, standing)
+    })
 }
 
 fn read(path: PathBuf, open: Option<&StoredJournal>) -> Option<StoredJournal> {
@@ -52,34 +64,20 @@ fn read(path: PathBuf, open: Option<&StoredJournal>) -> Option<StoredJournal> {
 
 impl StoredJournal {
     fn standing(&self, newer_journals: &[StoredJournal]) -> Standing {
-        let mut standing = Standing::Unique;
+        // Only a replay would tell which of the journal's runs is the current one.
+        let grammars: Vec<Grammar> =
+            self.protocols().into_iter().map(|profile| Grammar { profile, nodes: MAX_NODES }).collect();
+
         // The oldest of them has the fewest further commands to parse.
-        for newer in newer_journals.iter().rev() {
-            let Some(further_commands) = newer.commands_after(self) else { continue };
-            if !self.is_replaced_by(further_commands) {
-                return Standing::Continued;
-            }
-            standing = Standing::Replaced;
-        }
-        standing
+        let mut continuations = newer_journals.iter().rev().filter_map(|newer| newer.commands_after(self));
+        let is_continued = continuations.any(|rest| !rest.lines().any(|line| replaces_run(line, &grammars)));
+        if is_continued { Standing::Continued } else { Standing::Unique }
     }
 
     /// The rest of this journal, if it begins with the whole of another one.
     fn commands_after(&self, other: &StoredJournal) -> Option<&str> {
         let rest = self.commands.strip_prefix(&other.commands)?;
         (rest.is_empty() || rest.starts_with('\n')).then_some(rest)
-    }
-
-    /// Whether one of these commands begins a run if they follow this journal.
-    fn is_replaced_by(&self, further_commands: &str) -> bool {
-        // Only a replay would tell which of the journal's runs is the current one.
-        let grammars: Vec<Grammar> =
-            self.protocols().into_iter().map(|profile| Grammar { profile, nodes: MAX_NODES }).collect();
-
-        further_commands.lines().any(|line| {
-            let mut readings = grammars.iter().filter_map(|grammar| parse(line, grammar).ok().flatten());
-            readings.any(|command| command.begins_run())
-        })
     }
 
     /// The different protocols that its `cluster` commands name.
@@ -94,11 +92,13 @@ impl StoredJournal {
     }
 }
 
-/// Whether replaying these commands reads a trace. Its file may be long, or a pipe that never ends.
-pub(super) fn reads_trace(commands: &str) -> bool {
-    clusters(commands).any(|cluster| cluster.pairs.iter().any(|(key, ..)| key == "trace"))
+/// Whether a line begins another run or changes the initial state, in any of these grammars.
+fn replaces_run(line: &str, grammars: &[Grammar]) -> bool {
+    let mut readings = grammars.iter().filter_map(|grammar| parse(line, grammar).ok().flatten());
+    readings.any(|command| command.begins_run() || matches!(command, ScriptCommand::Plant(..)))
 }
 
-fn clusters(commands: &str) -> impl Iterator<Item = ClusterCommand> {
+/// The `cluster` commands among these.
+pub(super) fn clusters(commands: &str) -> impl Iterator<Item = ClusterCommand> {
     commands.lines().filter_map(|line| parse_cluster(line).ok().flatten())
 }
