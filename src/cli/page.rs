@@ -12,7 +12,7 @@ use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::groups;
 use crate::lesson::library;
-use crate::model::text::escape_markup;
+use crate::model::text::{escape_markup, plain};
 use crate::model::{Diagnostic, UiText};
 use crate::session::incidents;
 use crate::tui::svg::{FONTS, SIZE as FONT_SIZE};
@@ -158,6 +158,7 @@ pub fn render(template: &str, values: Value) -> String {
     environment.set_trim_blocks(true);
     environment.set_lstrip_blocks(true);
     environment.set_keep_trailing_newline(true);
+    environment.add_filter("css_string", css_string);
     environment.set_formatter(|out, _, value| {
         let text = value.to_string();
         let markup = if value.is_safe() { text } else { escape_markup(&text) };
@@ -166,4 +167,9 @@ pub fn render(template: &str, values: Value) -> String {
 
     let page = [HEAD, template].concat();
     environment.render_named_str("whole.html", &page, values).expect("the template is part of the program")
+}
+
+/// Escapes text for a quoted string in a `<style>` element, which a `<` could close.
+fn css_string(text: &str) -> String {
+    plain(text).replace('\\', r"\5c ").replace('"', r"\22 ").replace('<', r"\3c ")
 }

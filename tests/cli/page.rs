@@ -366,3 +366,18 @@ fn a_screen_reader_gets_a_value_with_a_colon_as_it_is() {
         assert!(page.contains(entry) && !page.contains("t12 30"), "{protocol}: {show}");
     }
 }
+
+#[test]
+fn a_handout_has_the_whole_title_and_no_folder_of_its_author() {
+    let place = Place::new();
+    place.synod(&["new-lesson", "mine"]).good();
+    let title = r#"title.en = 'Why "n/2 < votes" in a\b'"#;
+    let lesson = place.read("mine.toml");
+    let old_title = lesson.lines().find(|line| line.starts_with("title.en")).unwrap();
+    std::fs::create_dir(place.path("private")).unwrap();
+    place.write("private/mine.toml", lesson.replace(old_title, title));
+
+    let page = place.synod(&["page", "--handout", place.path("private/mine.toml").to_str().unwrap()]).good();
+    assert!(page.contains(r#"content:"Why \22 n/2 \3c  votes\22  in a\5c b""#), "{page}");
+    assert!(page.contains("synod learn mine.toml --task") && !page.contains("private"), "{page}");
+}

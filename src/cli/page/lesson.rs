@@ -24,6 +24,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::format::TaskKind;
 use crate::lesson::{Lesson, Page, Runner};
 use crate::tui::widgets::board::Scene;
+use std::path::Path;
 use std::sync::Arc;
 
 /// Plays a lesson to its end. The solutions of a handout are on its last page.
@@ -37,7 +38,9 @@ pub fn sheet(
     let mut runner = loaded.runner(loaded.lesson.languages[0])?;
     let mut sheet = empty_sheet(&mut runner, with_detail);
 
-    let name = loaded.name();
+    // Readers have the lesson in a folder of their own, and need not know the author's.
+    let path = loaded.name();
+    let name = Path::new(&path).file_name().unwrap_or_default().to_string_lossy().into_owned();
     let quoted_name = if name.contains(' ') { format!("\"{name}\"") } else { name };
 
     let mut current_task = None;
