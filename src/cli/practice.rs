@@ -6,8 +6,7 @@
 
 use super::args::{Arguments, PracticeArguments};
 use super::lab;
-use super::report::{self, CommandResult, Output};
-use super::script::open_output;
+use super::report::{CommandResult, Output};
 use crate::catalog::DEFAULT_PROTOCOL;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
@@ -16,12 +15,11 @@ use crate::storage::settings::Settings;
 use crate::tui::home::navigation;
 use crate::tui::practice;
 use serde_json::{Value, json};
-use sheet::Part;
-use std::path::{Path, PathBuf};
 
+mod exam_files;
 mod sheet;
 
-/// The default seed.
+/// The default seed of `--json`. An exam has none, because students could print its key.
 const DEFAULT_SEED: u64 = 1;
 /// The topic that stands for all rules about whole clusters and histories.
 const CLUSTERS: &str = "clusters";
@@ -73,13 +71,14 @@ pub fn practice(
     // Programs that read the JSON of a protocol rely on every case having a node and a trace.
     let scope = if arguments.json { Scope::SingleNodes } else { Scope::Everything };
     let rules = select_rules(&topics, scope)?;
-    let seed = arguments.seed.unwrap_or(DEFAULT_SEED);
 
     if let Some(count) = arguments.sheet {
+        let seed = arguments.seed.map_or_else(random_seed, Ok)?;
         let exam = sheet::Exam { rules, topics: &topics, count, seed, title: arguments.title.as_deref() };
-        return write_exam(&exam, arguments, catalog);
+        return exam_files::write(&exam, arguments, catalog);
     }
     if arguments.json {
+        let seed = arguments.seed.unwrap_or(DEFAULT_SEED);
         return print_questions(Pool::new(seed, rules), arguments.count, catalog);
     }
 
@@ -96,6 +95,11 @@ pub fn practice(
     lab::run(state, global)
 }
 
+fn random_seed() -> Result<u64, Diagnostic> {
+    getrandom::u64()
+        .map_err(|error| Diagnostic::plain("practice.sheet.no-seed").with("why", error.to_string()))
+}
+
 /// Prints each question as one line of JSON.
 fn print_questions(mut pool: Pool, count: u64, catalog: &MessageCatalog) -> CommandResult {
     let mut out = Output::new();
@@ -106,40 +110,6 @@ fn print_questions(mut pool: Pool, count: u64, catalog: &MessageCatalog) -> Comm
         }
     }
     out.end()
-}
-
-/// Writes the exam, with its answer key at the end or in a file of its own.
-fn write_exam(
-    exam: &sheet::Exam<'_>,
-    arguments: &PracticeArguments,
-    catalog: &MessageCatalog,
-) -> CommandResult {
-    if let Some(output) = &arguments.output
-        && let Some(key) = &arguments.key
-        && resolved(output) == resolved(key)
-    {
-        return Err(Diagnostic::plain("practice.sheet.same-file")
-            .with("file", output.display().to_string())
-            .into());
-    }
-    let exam_file = open_output(None, arguments.output.as_deref())?;
-    let key_file = open_output(None, arguments.key.as_deref())?;
-
-    let sheet = sheet::Sheet::new(exam, catalog.language)?;
-    let Some(key_file) = key_file else { return report::write_or_print(exam_file, &sheet.page(Part::Both)) };
-    report::replace_file(key_file, &sheet.page(Part::Key))?;
-    report::write_or_print(exam_file, &sheet.page(Part::Questions))
-}
-
-/// The absolute path of a file that may not exist yet.
-fn resolved(file: &Path) -> PathBuf {
-    file.canonicalize().ok().or_else(|| resolve_folder_of(file)).unwrap_or_else(|| file.into())
-}
-
-/// The path of a file with only its folder made absolute.
-fn resolve_folder_of(file: &Path) -> Option<PathBuf> {
-    let folder = Path::new(".").join(file).parent()?.canonicalize().ok()?;
-    Some(folder.join(file.file_name()?))
 }
 
 /// The rules that the topics stand for. Without topics, those of the default protocol.

@@ -41,6 +41,7 @@ mod measure;
 mod missions;
 mod mistakes;
 mod moved_tasks;
+mod outputs;
 mod page;
 mod play_sentences;
 mod practice;

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 mod clusters;
 mod examinee;
+mod keys;
 mod released_exams;
 mod shown;
 
@@ -17,6 +18,13 @@ fn practice(arguments: &[&str]) -> ProcessOutput {
     let done = synod("en", &[&["practice"], arguments].concat(), "");
     assert_eq!(done.code, Some(0), "{}", done.err);
     done
+}
+
+/// An exam and its key.
+fn exam_and_key(arguments: &[&str]) -> (String, String) {
+    let place = crate::commands::Place::new();
+    let exam = place.synod(&[&["practice", "--key", "key.html"], arguments].concat()).good();
+    (exam, place.read("key.html"))
 }
 
 /// Checks that the examinee finds exactly one true answer to each question, and that it is the key.
@@ -99,8 +107,9 @@ fn heavy_keys_about_possible_logs_agree_with_playing_every_run() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_every_key_of_a_sheet_follows_from_the_printed_question() {
-    let page = practice(&["--sheet", "48", "raft,paxos,multi-paxos,two-phase-commit"]).out;
-    let questions = of_sheet(&page);
+    let (exam, key) =
+        exam_and_key(&["--sheet", "48", "--seed", "1", "raft,paxos,multi-paxos,two-phase-commit"]);
+    let questions = of_sheet(&exam, &key);
     for (shown, key) in &questions {
         assert!(true_answers(shown).iter().any(|it| key.starts_with(it)), "{shown:#?}\n{key}");
     }
@@ -116,7 +125,7 @@ fn heavy_every_key_of_a_sheet_follows_from_the_printed_question() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_the_run_in_a_solution_shows_its_first_state_and_names_no_message_ids() {
     for topic in ["entries", "adopts", "in-doubt"] {
-        let page = practice(&["--sheet", "1", topic]).out;
+        let (_, page) = exam_and_key(&["--sheet", "1", "--seed", "1", topic]);
         let run = between(&page, "that starts in the following state.", "</article>")[0];
         assert_in_order(run, &["<th>n1</th>", "<th>n2</th>", "<th>n3</th>", "It gives the wrong answer."]);
         let is_id = |word: &&str| word.strip_prefix('m').is_some_and(|rest| rest.parse::<u64>().is_ok());
@@ -139,10 +148,11 @@ fn sheets_and_the_revision_page_begin_in_the_chosen_language() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_sheet_obeys_the_level_of_detail_and_prints_the_command_that_makes_it() {
     for (words, has_fields) in [("plain", false), ("field", true)] {
-        let page = practice(&["--sheet", "2", "--about", "up-to-date", "--words", words]).out;
+        let (page, key) =
+            exam_and_key(&["--sheet", "2", "--seed", "1", "--about", "up-to-date", "--words", words]);
         let questions = between(&page, "<div class=\"question\">", "<dl>");
         assert!(questions.iter().all(|question| question.contains("lastLogTerm") == has_fields), "{page}");
-        let command = between(&page, "<code>synod ", "</code>")[0].replace(" --lang en", "");
+        let command = between(&key, "<code>synod ", "</code>")[0].replace(" --lang en", "");
         assert_eq!(synod("en", &command.split(' ').collect::<Vec<_>>(), "").out, page);
     }
 }
@@ -170,13 +180,13 @@ fn the_revision_page_numbers_its_questions_and_links_to_every_subject() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_exam_includes_the_data_for_its_questions_and_depends_on_its_seed() {
-    let exam = |seed| practice(&["--sheet", "8", "--about", "reads,members", "--seed", seed]).out;
+    let exam = |seed| exam_and_key(&["--sheet", "8", "--about", "reads,members", "--seed", seed]);
     let first = exam("7");
     assert_in_order(
-        &first,
-        &["commitIndex", "with ReadIndex", "one node at a time", "Draw a run", "Answer key", "当前配置"],
+        &first.0,
+        &["commitIndex", "with ReadIndex", "one node at a time", "Draw a run", "当前配置"],
     );
-    assert!(first == exam("7") && first != exam("8"));
+    assert!(first.1.contains("Answer key") && first == exam("7") && first.0 != exam("8").0);
 }
 
 #[test]

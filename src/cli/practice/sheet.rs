@@ -1,5 +1,5 @@
-//! `synod practice --sheet`: an exam to print. The questions have no choices, and the solutions are on a
-//! separate page or in a separate file.
+//! `synod practice --sheet`: an exam to print. The questions have no choices, and the solutions are in a
+//! separate file.
 //!
 //! If possible, the last question is of another kind: it names a wrong answer, and asks for a run in which that answer
 //! does harm.
@@ -95,12 +95,12 @@ impl ExamQuestion {
 pub enum Part {
     Questions,
     Key,
-    Both,
 }
 
 /// An exam with its solutions, in every language.
 pub struct Sheet {
     articles: Vec<Value>,
+    pub fingerprint: String,
 }
 
 impl Sheet {
@@ -114,13 +114,12 @@ impl Sheet {
         questions.push(last_question(&mut pool)?);
 
         let languages = languages_from(first).into_iter();
-        Ok(Sheet { articles: languages.map(|language| article(exam, &questions, language)).collect() })
+        let articles = languages.map(|language| article(exam, &questions, language)).collect();
+        Ok(Sheet { articles, fingerprint: fingerprint(&questions) })
     }
 
     pub fn page(&self, part: Part) -> String {
-        let has_questions = part != Part::Key;
-        let has_key = part != Part::Questions;
-        render(PAGE, context! { articles => self.articles, has_questions, has_key })
+        render(PAGE, context! { articles => self.articles, is_key => part == Part::Key })
     }
 }
 
@@ -155,8 +154,8 @@ fn fingerprint(questions: &[ExamQuestion]) -> String {
     format!("{:08x}", hasher.finish() as u32)
 }
 
-/// The command that makes this sheet again. Only the key shows it.
-fn command(exam: &Exam<'_>, language: Language) -> String {
+/// The command that makes this sheet again. The exam must not show it.
+pub fn command(exam: &Exam<'_>, language: Language) -> String {
     let Exam { topics, count, seed, title, .. } = exam;
     let about = if topics.is_empty() { String::new() } else { format!(" --about {}", topics.join(",")) };
     let detail = if language.is_detailed() { "field" } else { "plain" };

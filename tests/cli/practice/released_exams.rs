@@ -4,8 +4,8 @@
 //! Never regenerate it, because teachers have printed such exams. An outline has names and numbers, but no wording.
 //! The release printed no fingerprints. They come from a later build whose pages were otherwise the same, byte for byte.
 
-use super::practice;
 use super::shown::{Shown, between, of_sheet};
+use super::{exam_and_key, practice};
 use crate::common::program::synod;
 use crate::common::tier::in_parallel;
 use serde_json::Value;
@@ -57,13 +57,13 @@ fn outline_of_json(line: &str) -> String {
 
 impl Exam {
     fn assert_unchanged(self) {
-        let printed = practice(&self.arguments).out;
         let mut outlines = Vec::new();
         if self.arguments.contains(&"--json") {
-            outlines.extend(printed.lines().map(outline_of_json));
+            outlines.extend(practice(&self.arguments).out.lines().map(outline_of_json));
         } else {
-            outlines.push(format!("fingerprint {}", fingerprint(&printed)));
-            outlines.extend(of_sheet(&printed).iter().map(|(shown, key)| outline(shown, key)));
+            let (printed, key) = exam_and_key(&self.arguments);
+            outlines.push(format!("fingerprint {}", fingerprint(&format!("{printed}{key}"))));
+            outlines.extend(of_sheet(&printed, &key).iter().map(|(shown, key)| outline(shown, key)));
         }
         assert_eq!(outlines, self.outlines, "{:?}", self.arguments);
     }
@@ -119,12 +119,12 @@ fn exams_have_the_fingerprints_that_0_8_printed() {
 fn an_exam_and_its_key_name_the_version_and_a_fingerprint_of_the_questions() {
     let command = ["practice", "--sheet", "2", "electable"];
     let place = crate::commands::Place::new();
-    let exam = place.synod(&[&command[..], &["--key", "key.html"]].concat()).out;
+    let exam = place.synod(&[&command[..], &["--seed", "1", "--key", "key.html"]].concat()).out;
     assert_eq!(fingerprint(&exam), fingerprint(&place.read("key.html")));
 
     let with =
         |language, options: &[&str]| fingerprint(&synod(language, &[&command, options].concat(), "").out);
-    assert_eq!(fingerprint(&exam), with("zh", &["--title", "Quiz", "--detail"]));
+    assert_eq!(fingerprint(&exam), with("zh", &["--seed", "1", "--title", "Quiz", "--detail"]));
     assert_ne!(fingerprint(&exam), with("en", &["--seed", "2"]));
 }
 

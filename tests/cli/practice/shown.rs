@@ -43,9 +43,13 @@ fn contents(html: &str) -> String {
 }
 
 /// The English questions of an exam sheet, each with the answer that the key gives.
-pub fn of_sheet(page: &str) -> Vec<(Shown, String)> {
+pub fn of_sheet(page: &str, key: &str) -> Vec<(Shown, String)> {
     let article = between(page, "<article lang=\"en\"", "</article>")[0];
-    let keys = between(article, "<div class=\"solution\">\n<p", "</p>");
+    let keys = between(
+        between(key, "<article lang=\"en\"", "</article>")[0],
+        "<div class=\"solution\">\n<p",
+        "</p>",
+    );
     let question = |html: &str| {
         let elements = |html: &str, name: &str| -> Vec<String> {
             between(html, &format!("<{name}"), &format!("</{name}>")).into_iter().map(contents).collect()

@@ -1,0 +1,89 @@
+//! Where an exam and its answer key are written. They never share a file, so that handing out the exam gives nothing away.
+
+use super::sheet::{self, Exam, Part, Sheet};
+use crate::cli::args::PracticeArguments;
+use crate::cli::outputs;
+use crate::cli::report::{self, CommandResult};
+use crate::cli::script::open_output;
+use crate::i18n::MessageCatalog;
+use crate::model::{Diagnostic, UiText};
+use std::path::{Path, PathBuf};
+
+/// Writes the exam and its key, and tells the teacher whatever the command line does not show.
+pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCatalog) -> CommandResult {
+    let key_path = arguments.key.clone().or_else(|| key_beside(arguments.output.as_deref()?));
+    if let Some(key_path) = &key_path {
+        check_key(key_path, arguments)?;
+    }
+    let exam_file = open_output(None, arguments.output.as_deref())?;
+    let key_file = open_output(None, key_path.as_deref())?;
+
+    let sheet = Sheet::new(exam, catalog.language)?;
+    if let Some(key_file) = key_file {
+        report::replace_file(key_file, &sheet.page(Part::Key))?;
+    }
+    let status = report::write_or_print(exam_file, &sheet.page(Part::Questions))?;
+
+    if arguments.seed.is_none() {
+        report::notice(&UiText::plain("practice.sheet.seed").with("seed", exam.seed.to_string()), catalog);
+    }
+    if arguments.key.is_none() {
+        let notice = match key_path {
+            Some(file) => UiText::plain("practice.sheet.key-beside").with("file", file.display().to_string()),
+            None => {
+                UiText::plain("practice.sheet.no-key").with("command", key_command(exam, &sheet, catalog))
+            }
+        };
+        report::notice(&notice, catalog);
+    }
+    Ok(status)
+}
+
+/// `exam-key.html` for `exam.html`. A device such as `/dev/stdout` has no files beside it.
+fn key_beside(exam: &Path) -> Option<PathBuf> {
+    if exam.starts_with("/dev") && exam.extension().is_none() {
+        return None;
+    }
+
+    let mut name = exam.file_stem()?.to_os_string();
+    name.push("-key");
+    if let Some(extension) = exam.extension() {
+        name.push(".");
+        name.push(extension);
+    }
+    Some(exam.with_file_name(name))
+}
+
+/// Fails if writing the key would lose the exam, the user's own work, or another key.
+fn check_key(key: &Path, arguments: &PracticeArguments) -> Result<(), Diagnostic> {
+    let refusal = |message| Err(Diagnostic::plain(message).with("file", key.display().to_string()));
+    if arguments.output.as_deref().is_some_and(|exam| resolved(exam) == resolved(key)) {
+        return refusal("practice.sheet.same-file");
+    }
+    outputs::check(key, None)?;
+
+    // A key may be the only record of the seed of an exam that has been printed.
+    let has_contents = key.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
+    if arguments.seed.is_none() && has_contents {
+        return refusal("practice.sheet.key-exists");
+    }
+    Ok(())
+}
+
+/// The command that writes the key of a printed exam. The fingerprint in the files' names keeps other exams safe.
+fn key_command(exam: &Exam<'_>, sheet: &Sheet, catalog: &MessageCatalog) -> String {
+    let command = sheet::command(exam, catalog.language);
+    let name = format!("exam-{}", sheet.fingerprint);
+    format!("{command} -o {name}.html --key {name}-key.html")
+}
+
+/// The absolute path of a file that may not exist yet.
+fn resolved(file: &Path) -> PathBuf {
+    file.canonicalize().ok().or_else(|| resolve_folder_of(file)).unwrap_or_else(|| file.into())
+}
+
+/// The path of a file with only its folder made absolute.
+fn resolve_folder_of(file: &Path) -> Option<PathBuf> {
+    let folder = Path::new(".").join(file).parent()?.canonicalize().ok()?;
+    Some(folder.join(file.file_name()?))
+}
