@@ -69,12 +69,31 @@ fn a_mission_counts_if_it_was_solved_and_not_if_its_solution_was_revealed() {
 
     let table = solver.synod(&["progress", "--lessons", "own.toml"]).good();
     assert!(table.contains("missions solved\n") && table.ends_with("1 of 1\n"), "{table}");
-    assert!(solver.synod(&["progress", "--lessons", "own.toml", "--csv"]).good().ends_with(",1,1\n"));
+    assert!(solver.synod(&["progress", "--lessons", "own.toml", "--csv"]).good().ends_with(",1,1,0,0,0\n"));
     assert!(solver.synod(&["progress"]).good().contains("1 mission solved"));
 
     let watcher = with_lesson(&missions::example());
     learn(&watcher, "depose", &"hint\n".repeat(9));
     assert_eq!(reported(&watcher, &names), json!([1, 0, 1]));
+}
+
+#[test]
+fn an_exercise_counts_if_it_was_solved_and_not_if_hints_revealed_its_solution() {
+    let names = ["exercises_solved", "exercises", "hints"];
+    for (input, expected) in
+        [("restart n2\n", [1, 1, 0]), ("hint\nrestart n2\n", [1, 1, 1]), (&"hint\n".repeat(4), [0, 1, 1])]
+    {
+        let place = Place::new();
+        place.synod(&["new-lesson", "own"]).good();
+        learn(&place, "three", input);
+        assert_eq!(reported(&place, &names), json!(expected), "{input}");
+
+        let table = place.synod(&["progress", "--lessons", "own.toml"]).good();
+        assert!(
+            table.contains("exercises solved") && table.contains("hints") == (expected[2] > 0),
+            "{table}"
+        );
+    }
 }
 
 #[test]
@@ -115,12 +134,13 @@ fn a_resumed_lesson_asks_only_the_new_questions_that_lie_ahead() {
 #[test]
 fn a_perfect_student_of_an_earlier_release_stays_perfect() {
     let perfect = include_str!("../fixtures/progress/perfect-in-0.6.toml");
-    let skipped = perfect.replace("[lessons.quorum.answers.rooms]\noption=\"refused\"\nright=true\n", "");
-    for (file, right) in [(perfect, 24), (&skipped, 23)] {
+    let skipped =
+        perfect.replace("[lessons.kill-a-leader.answers.one-back]\noption=\"old-leader\"\nright=true\n", "");
+    for (file, right) in [(perfect, 13), (&skipped, 12)] {
         let place = Place::new();
         place.write("ann.toml", file);
         let figures = fields(&place, &["ann.toml", "--lessons", "course"], &["right", "questions"]);
-        assert_eq!(figures, json!([right, 24]));
+        assert_eq!(figures, json!([right, 13]));
     }
 }
 

@@ -178,8 +178,8 @@ fn a_teacher_sees_results_and_wrong_answers() {
         assert!(seen.contains(said), "{said}: {seen}");
     }
     let table = class.good(&["--csv", files[0], files[1]]);
-    assert!(table.contains("anna,raft-first,true,16,0,when,now,false,false,0\n"), "{table}");
-    assert!(table.contains("ben,paxos-adopt,false,,2,,,,,0\n"), "{table}");
+    assert!(table.contains("anna,raft-first,true,16,0,when,now,false,false,0,\n"), "{table}");
+    assert!(table.contains("ben,paxos-adopt,false,,2,,,,,0,\n"), "{table}");
     assert!(table.is_ascii());
     // Spreadsheets read such characters only after a byte order mark.
     std::fs::rename(class.path("anna.json"), class.path("José.json")).unwrap();
@@ -211,7 +211,7 @@ fn a_plain_part_ends_with_its_score_and_offers_the_missed_questions() {
 }
 
 #[test]
-fn a_guess_in_a_built_in_lesson_counts_only_in_json_and_csv() {
+fn a_guess_in_a_built_in_lesson_is_listed_only_in_json_and_csv() {
     let place = crate::commands::Place::new();
     place.fed(&["learn", "--plain", "one-server", "--task", "good-year"], "1\n").good();
 

@@ -3,8 +3,7 @@
 use crate::commands::Place;
 use crate::common::program::assert_in_order;
 use serde_json::{Value, json};
-use synod::lesson::format::TaskKind;
-use synod::lesson::{course, lesson};
+use synod::lesson::course;
 use synod::progress::record::{LessonRecord, Progress};
 
 /// A teacher's own lesson: the example of the manual.
@@ -33,19 +32,14 @@ fn progress(records: &[(&str, bool, &[Answer<'_>])]) -> Progress {
     progress
 }
 
-fn questions(id: &str) -> Vec<String> {
-    let lesson = lesson(id).unwrap();
-    lesson.tasks.iter().filter(|it| it.kind == TaskKind::Predict).map(|it| it.id.get_ref().clone()).collect()
-}
-
 /// Four submissions in the forms in which they arrive. One is damaged, but has a readable backup beside it.
 fn class() -> Place {
-    let (place, own, first) = (Place::new(), "failover/replacing-a-leader", questions("quorum").remove(0));
+    let (place, own) = (Place::new(), "failover/replacing-a-leader");
     for folder in ["class/ben/synod", "class/dan", "class/.git"] {
         std::fs::create_dir_all(place.path(folder)).unwrap();
     }
-    let quorum = [(first.as_str(), "any", true), ("no-longer-asked", "any", true)];
-    let anna = progress(&[(own, true, &[("who", "no", false)]), ("quorum", true, &quorum)]);
+    let answers = [("one-back", "any", true), ("no-longer-asked", "any", true)];
+    let anna = progress(&[(own, true, &[("who", "no", false)]), ("kill-a-leader", true, &answers)]);
     let ben = progress(&[(own, false, &[("who", "no", false)]), ("paxos-duel", true, &[])]);
     place.write("class/anna.toml", anna.text());
     place.write("class/ben/synod/progress.toml", ben.text());
@@ -66,16 +60,16 @@ fn as_json(place: &Place, options: &[&str]) -> Value {
 
 #[test]
 fn each_student_has_a_row_about_the_assigned_lessons() {
-    let (place, all) = (class(), questions("quorum").len() + 1);
-    let text = report(&place, &["--lessons", "quorum,own.toml"]);
+    let place = class();
+    let text = report(&place, &["--lessons", "kill-a-leader,own.toml"]);
     let rows: Vec<String> =
         text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>().join(" ")).collect();
     let expected = [
-        "student lessons finished first answers right unanswered".into(),
-        format!("=cleo 1 of 2 1 of {all} {}", all - 1),
+        "student lessons finished first answers right unanswered exercises solved",
+        "=cleo 1 of 2 1 of 2 1 0 of 3",
         // Her answer to a question that has since been removed still counts.
-        format!("anna 2 of 2 2 of {} {}", all + 1, all - 2),
-        format!("ben 0 of 2 0 of {all} {}", all - 1),
+        "anna 2 of 2 2 of 3 0 0 of 3",
+        "ben 0 of 2 0 of 2 1 0 of 3",
     ];
     assert_eq!(rows[2..6], expected, "{text}");
     assert!(
@@ -89,14 +83,16 @@ fn each_student_has_a_row_about_the_assigned_lessons() {
 #[test]
 fn csv_and_json_have_the_same_figures() {
     let (place, options) = (class(), ["--lessons", "own.toml,paxos-duel"]);
-    let all = questions("paxos-duel").len() + 1;
+    // Each lesson has one scored question.
+    let all = 2;
     let csv = report(&place, &[&options[..], &["--csv"]].concat());
     let expected = format!(
         "student,finished,assigned,right,answered,questions,failover,paxos-duel,error,\
-         corrected,not_asked,solved,missions\n'=cleo,1,2,1,1,{all},finished,new,,0,0,0,1\n\
-         anna,1,2,0,1,{all},finished,new,,0,0,0,1\nben,1,2,0,1,{all},begun,finished,,0,0,0,1\ndan,,,,,,,,"
+         corrected,not_asked,solved,missions,exercises_solved,exercises,hints\n\
+         '=cleo,1,2,1,1,{all},finished,new,,0,0,0,1,0,1,0\nanna,1,2,0,1,{all},finished,new,,0,0,0,1,0,1,0\n\
+         ben,1,2,0,1,{all},begun,finished,,0,0,0,1,0,1,0\ndan,,,,,,,,"
     );
-    assert!(csv.starts_with(&expected) && csv.ends_with(",,,,\n"), "{csv}");
+    assert!(csv.starts_with(&expected) && csv.ends_with(",,,,,,,\n"), "{csv}");
     let json = as_json(&place, &options);
     let ben = &json["students"][2];
     assert_eq!(
@@ -114,7 +110,7 @@ fn lessons_takes_the_course_and_chapters_and_defaults_to_what_was_started() {
         let json = as_json(&place, options);
         json["lessons"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap().into()).collect()
     };
-    assert_eq!(ids(&[]), ["quorum", "paxos-duel", "failover/replacing-a-leader"]);
+    assert_eq!(ids(&[]), ["kill-a-leader", "paxos-duel", "failover/replacing-a-leader"]);
     let route: Vec<String> = course::route().map(|card| card.id.clone()).collect();
     assert_eq!(ids(&["--lessons", "course,quorum"]), route);
     let groups = synod::lesson::library().iter().filter(|card| card.chapter == "groups");
@@ -132,8 +128,8 @@ fn a_wrong_name_or_an_empty_directory_is_an_error() {
 
 #[test]
 fn the_report_on_single_files_also_prints_the_questions() {
-    let (place, task) = (Place::new(), questions("quorum").remove(0));
-    place.write("anna.toml", progress(&[("quorum", true, &[(&task, "any", false)])]).text());
+    let (place, task) = (Place::new(), "rooms");
+    place.write("anna.toml", progress(&[("quorum", true, &[(task, "any", false)])]).text());
     let text = place.synod(&["progress", "anna.toml"]).good();
     let (_, missed) = text.split_once("missed by 1 of 1").unwrap();
     assert!(missed.contains('?') && !missed.contains("{{") && !missed.contains("[["), "{text}");
@@ -198,4 +194,83 @@ fn a_students_downloads_are_merged() {
         place.write(&format!("class/eve/{file}.toml"), progress(&[(id, true, &[])]).text());
     }
     assert_in_order(&report(&place, &["--lessons", "quorum,paxos-duel,one-server"]), &["eve", "2 of 3"]);
+}
+
+/// A class in which Ann has these results.
+fn with_ann(progress: &Progress) -> Place {
+    let place = Place::new();
+    std::fs::create_dir(place.path("class")).unwrap();
+    place.write("class/ann.toml", progress.text());
+    place
+}
+
+#[test]
+fn guesses_count_in_no_format_and_are_marked_among_the_missed_questions() {
+    let mut ann = progress(&[
+        ("kill-a-leader", true, &[("one-back", "old-leader", true)]),
+        ("one-decides", true, &[("mended", "both", false), ("asleep", "any", true)]),
+        ("quorum", true, &[]),
+    ]);
+    let guess = ann.lessons.get_mut("one-decides").unwrap().answers.get_mut("mended").unwrap();
+    guess.others.insert("corrected".into(), true.into());
+    let place = with_ann(&ann);
+
+    let json = as_json(&place, &[]);
+    let figures =
+        ["right", "answered", "questions", "corrected", "not_asked"].map(|it| &json["students"][0][it]);
+    assert_eq!(json!(figures), json!([1, 1, 1, 0, 0]));
+    assert_eq!(json!([json["missed"][0]["task"], json["missed"][0]["guess"]]), json!(["mended", true]));
+    assert!(report(&place, &["--csv"]).contains("\nann,3,3,1,1,1,"));
+    assert_in_order(&report(&place, &[]), &["3 of 3", "1 of 1", "missed by 1 of 1", "(a guess, not scored)"]);
+
+    let answers = place.synod(&["progress", "class/ann.toml", "--csv"]).good();
+    assert_in_order(
+        &answers,
+        &["one-back,old-leader,true,false,0,false\n", "mended,both,false,true,0,true\n"],
+    );
+}
+
+#[test]
+fn a_guess_in_an_own_lesson_is_left_out_if_its_file_is_named() {
+    let place = with_ann(&progress(&[("failover/replacing-a-leader", true, &[("who", "yes", true)])]));
+    place.write("own.toml", own_lesson().replace("kind = \"predict\"", "kind = \"predict\"\nguess = true"));
+    let json = as_json(&place, &["--lessons", "own.toml"]);
+    let figures =
+        [&json["students"][0]["right"], &json["students"][0]["questions"], &json["lessons"][0]["questions"]];
+    assert_eq!(json!(figures), json!([0, 0, 0]));
+}
+
+#[test]
+fn lessons_takes_every_id_that_the_report_prints() {
+    let names = ["quorum", "no-longer-taught", "failover/replacing-a-leader", "quorum/my-own-copy"];
+    let place = with_ann(&progress(&names.map(|name| (name, true, &[][..]))));
+    place.write("own.toml", own_lesson());
+
+    for options in [&[][..], &["--lessons", "own.toml"]] {
+        let json = as_json(&place, options);
+        let ids: Vec<&str> =
+            json["lessons"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap()).collect();
+        let again = as_json(&place, &["--lessons", &ids.join(", ")]);
+        let ann = &again["students"][0];
+        assert_eq!(json!([ann["finished"], ann["assigned"]]), json!([ids.len(), ids.len()]), "{ids:?}");
+    }
+}
+
+#[test]
+fn a_lesson_whose_mission_was_solved_alone_is_begun() {
+    let mut ann = Progress::default();
+    ann.lessons.entry("own/lesson".into()).or_default().others.insert("solved-depose".into(), true.into());
+    let lesson = &as_json(&with_ann(&ann), &[])["students"][0]["lessons"][0];
+    assert_eq!(json!([lesson["solved"], lesson["status"]]), json!([1, "begun"]));
+}
+
+#[test]
+fn the_manual_explains_every_column_of_both_kinds_of_csv() {
+    let place = with_ann(&Progress::default());
+    let manual = include_str!("../../docs/reference/teaching.md");
+    for path in ["class", "class/ann.toml"] {
+        for column in place.synod(&["progress", path, "--csv"]).good().lines().next().unwrap().split(',') {
+            assert!(manual.contains(&format!("`{column}`")), "{column}");
+        }
+    }
 }

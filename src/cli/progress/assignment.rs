@@ -29,10 +29,12 @@ pub struct AssignedLesson {
     pub id: String,
     /// `None` for a lesson of another version, or for a teacher's own whose file was not named.
     lesson: Option<Arc<Lesson>>,
-    /// The ids of its questions. For an unknown lesson, those that some student has answered.
-    pub questions: Vec<String>,
+    /// The ids of its questions, including guesses. For an unknown lesson, those that some student has answered.
+    questions: Vec<String>,
     /// The ids of its missions. For an unknown lesson, those that some student has solved.
     pub missions: Vec<String>,
+    /// The same for its exercises.
+    pub exercises: Vec<String>,
 }
 
 /// A question that some students answered wrongly at first.
@@ -47,31 +49,65 @@ pub struct Missed<'a> {
 
 impl AssignedLesson {
     fn of(lesson: Arc<Lesson>) -> AssignedLesson {
-        let questions = lesson.tasks.iter().filter(|task| task.kind == TaskKind::Predict);
-        let questions = questions.map(|task| task.id.get_ref().clone()).collect();
-        let missions = lesson.tasks.iter().enumerate().filter(|(index, _)| lesson.is_mission(*index));
-        let missions = missions.map(|(_, task)| task.id.get_ref().clone()).collect();
-        AssignedLesson { id: lesson.id.get_ref().clone(), lesson: Some(lesson), questions, missions }
+        let mut questions = Vec::new();
+        let mut missions = Vec::new();
+        let mut exercises = Vec::new();
+        for (index, task) in lesson.tasks.iter().enumerate() {
+            let id = task.id.get_ref().clone();
+            match task.kind {
+                TaskKind::Read => {}
+                TaskKind::Predict => questions.push(id),
+                TaskKind::Act if lesson.is_mission(index) => missions.push(id),
+                TaskKind::Act => exercises.push(id),
+            }
+        }
+
+        AssignedLesson {
+            id: lesson.id.get_ref().clone(),
+            lesson: Some(lesson),
+            questions,
+            missions,
+            exercises,
+        }
     }
 
     /// The lessons that `--lessons` names, in that order and each once.
-    pub fn named(names: &[String]) -> Result<Vec<AssignedLesson>, Failure> {
-        let mut lessons: Vec<Arc<Lesson>> = Vec::new();
-        for name in names {
-            for source in expand(name.trim())? {
-                let lesson = load_lesson(&source)?.lesson;
-                if lessons.iter().all(|known| known.record_name() != lesson.record_name()) {
-                    lessons.push(lesson);
+    pub fn named(names: &[String], class: &[&Progress]) -> Result<Vec<AssignedLesson>, Failure> {
+        let mut lessons = Vec::new();
+        for name in names.iter().map(|name| name.trim()) {
+            match expand(name)? {
+                Some(sources) => {
+                    for source in sources {
+                        lessons.push(AssignedLesson::of(load_lesson(&source)?.lesson));
+                    }
                 }
+                None => lessons.extend(AssignedLesson::recorded_as(name, class)?),
             }
         }
-        Ok(lessons.into_iter().map(AssignedLesson::of).collect())
+
+        let mut seen = BTreeSet::new();
+        lessons.retain(|lesson| seen.insert(lesson.record_name()));
+        Ok(lessons)
+    }
+
+    /// The lessons that only the students' records know by this name, which may leave out the title after the id.
+    fn recorded_as(name: &str, class: &[&Progress]) -> Result<Vec<AssignedLesson>, Diagnostic> {
+        let records = record_names(class);
+        let matching = records.iter().filter(|record| **record == name || lesson_id(record) == name);
+        let lessons: Vec<_> = matching.map(|record| AssignedLesson::of_record(record, class)).collect();
+        if !lessons.is_empty() {
+            return Ok(lessons);
+        }
+
+        let groups = groups::names();
+        let error = Diagnostic::word("class.unknown-lesson", name).with("names", groups.join(", "));
+        let known: Vec<&str> = groups.into_iter().chain(built_in_ids()).collect();
+        Err(error.nearest(name, known.into_iter().chain(records)))
     }
 
     /// The lessons that at least one student has a record of, the built-in ones first.
     pub fn begun(class: &[&Progress]) -> Vec<AssignedLesson> {
-        let names: BTreeSet<&String> = class.iter().flat_map(|progress| progress.lessons.keys()).collect();
-        let mut names: Vec<&String> = names.into_iter().collect();
+        let mut names = Vec::from_iter(record_names(class));
         names.sort_by_cached_key(|name| position_in_course(name));
         names.into_iter().map(|name| AssignedLesson::of_record(name, class)).collect()
     }
@@ -86,8 +122,24 @@ impl AssignedLesson {
 
         let records = class.iter().filter_map(|progress| progress.lessons.get(name));
         let questions = distinct(records.clone().flat_map(|record| record.answers.keys().cloned()));
-        let missions = distinct(records.flat_map(|record| record.solved_missions().map(String::from)));
-        AssignedLesson { id: name.into(), lesson: None, questions, missions }
+        let missions =
+            distinct(records.clone().flat_map(|record| record.solved_missions().map(String::from)));
+        let exercises = distinct(records.flat_map(|record| record.solved_exercises().map(String::from)));
+        AssignedLesson { id: name.into(), lesson: None, questions, missions, exercises }
+    }
+
+    fn record_name(&self) -> String {
+        self.lesson.as_ref().map_or_else(|| self.id.clone(), |lesson| lesson.record_name())
+    }
+
+    /// Whether students are told that a question is not scored. Only the lesson says so, and not its records.
+    pub fn is_guess(&self, question: &str) -> bool {
+        self.lesson.as_ref().is_some_and(|lesson| lesson.is_guess(question))
+    }
+
+    /// The ids of the questions that are not guesses.
+    pub fn scored_questions(&self) -> impl Iterator<Item = &String> {
+        self.questions.iter().filter(|question| !self.is_guess(question))
     }
 
     /// A student's record of this lesson.
@@ -99,10 +151,10 @@ impl AssignedLesson {
         progress.lessons.get(record_name)
     }
 
-    /// The number of questions that were added too late for the student with this record.
+    /// The number of scored questions that were added too late for the student with this record.
     pub fn never_asked(&self, record: &LessonRecord) -> usize {
-        let name = self.lesson.as_ref().map_or_else(|| self.id.clone(), |lesson| lesson.record_name());
-        self.questions.iter().filter(|question| record.was_never_asked(&name, question)).count()
+        let name = self.record_name();
+        self.scored_questions().filter(|question| record.was_never_asked(&name, question)).count()
     }
 
     /// The title, or the id of an unknown lesson.
@@ -117,25 +169,27 @@ fn position_in_course(id: &str) -> usize {
     course::in_order().take_while(|card| card.id != id).count()
 }
 
-/// The ids or files of the lessons that one name stands for.
-fn expand(name: &str) -> Result<Vec<String>, Diagnostic> {
-    let ids: Vec<&str> = library().iter().map(|card| card.id.as_str()).chain(incidents()).collect();
-    if ids.contains(&name) {
-        return Ok(vec![name.into()]);
+/// The names of all records in a class.
+fn record_names<'a>(class: &[&'a Progress]) -> BTreeSet<&'a str> {
+    class.iter().flat_map(|progress| progress.lessons.keys().map(String::as_str)).collect()
+}
+
+fn built_in_ids() -> impl Iterator<Item = &'static str> {
+    library().iter().map(|card| card.id.as_str()).chain(incidents())
+}
+
+/// The ids or files of the lessons that one name stands for, if it is a built-in lesson, a group or a path.
+fn expand(name: &str) -> Result<Option<Vec<String>>, Diagnostic> {
+    if built_in_ids().any(|id| id == name) {
+        return Ok(Some(vec![name.into()]));
     }
     if let Some(group) = groups::ids(name) {
-        return Ok(group);
+        return Ok(Some(group));
     }
     if Path::new(name).is_dir() {
-        return lessons_in(Path::new(name));
+        return lessons_in(Path::new(name)).map(Some);
     }
-    if name.ends_with(".toml") {
-        return Ok(vec![name.into()]);
-    }
-
-    let groups = groups::names();
-    let error = Diagnostic::word("class.unknown-lesson", name).with("names", groups.join(", "));
-    Err(error.nearest(name, groups.into_iter().chain(ids)))
+    Ok(name.ends_with(".toml").then(|| vec![name.into()]))
 }
 
 /// The questions with the most wrong first answers. Among equals, the one that fewer students answered comes first.

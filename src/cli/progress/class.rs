@@ -35,10 +35,12 @@ static COLUMNS: [Column; 3] = [
     Column { heading: "class.right", count: |it| it.right, out_of: Some(|it| it.questions) },
     Column { heading: "class.unanswered", count: |it| it.questions - it.answered, out_of: None },
 ];
-static OPTIONAL_COLUMNS: [Column; 3] = [
+static OPTIONAL_COLUMNS: [Column; 5] = [
     Column { heading: "class.corrected", count: |it| it.corrected, out_of: None },
     Column { heading: "class.not-asked", count: |it| it.not_asked, out_of: None },
     Column { heading: "class.solved", count: |it| it.solved, out_of: Some(|it| it.missions) },
+    Column { heading: "class.exercises", count: |it| it.exercises_solved, out_of: Some(|it| it.exercises) },
+    Column { heading: "class.hints", count: |it| it.hints, out_of: None },
 ];
 
 impl Report<'_> {
@@ -148,8 +150,8 @@ impl Report<'_> {
         for lesson in self.lessons {
             let title = lesson.title(self.catalog);
             lessons.push(json!({
-                "id": lesson.id, "title": title, "questions": lesson.questions.len(),
-                "missions": lesson.missions.len(),
+                "id": lesson.id, "title": title, "questions": lesson.scored_questions().count(),
+                "missions": lesson.missions.len(), "exercises": lesson.exercises.len(),
             }));
         }
 
@@ -161,6 +163,7 @@ impl Report<'_> {
             missed_questions.push(json!({
                 "lesson": missed.lesson.id, "task": missed.task, "question": question, "wrong": missed.wrong,
                 "answered": missed.answered, "option": missed.option, "answer": answer,
+                "guess": missed.lesson.is_guess(missed.task),
             }));
         }
 
@@ -241,7 +244,12 @@ fn describe_missed(missed: &Missed<'_>, catalog: &MessageCatalog) -> String {
         return format!("\n  {count}  {} {}\n", plain(&missed.lesson.id), plain(missed.task));
     };
 
-    let mut text = format!("\n  {count}  {}\n", missed.lesson.title(catalog));
+    let mut heading = vec![count, missed.lesson.title(catalog)];
+    if missed.lesson.is_guess(missed.task) {
+        heading.push(catalog.get("class.guess").into());
+    }
+
+    let mut text = format!("\n  {}\n", heading.join("  "));
     text += &indented(&texts.question);
     if let Some(answer) = texts.usual_answer {
         text += &indented(&catalog.format(&UiText::plain("class.usual-answer").with("text", answer)));

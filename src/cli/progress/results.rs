@@ -2,10 +2,11 @@
 
 use super::assignment::AssignedLesson;
 use crate::progress::record::Progress;
+use crate::progress::score::Score;
 use crate::progress::status::LessonStatus;
 use std::collections::BTreeSet;
 
-/// The figures of one lesson, or their sums.
+/// The figures of one lesson, or their sums. Like the score that students see, they leave out guesses.
 #[derive(Default)]
 pub struct Counts {
     pub finished: usize,
@@ -21,6 +22,9 @@ pub struct Counts {
     pub not_asked: usize,
     pub solved: usize,
     pub missions: usize,
+    pub exercises_solved: usize,
+    pub exercises: usize,
+    pub hints: usize,
 }
 
 impl Counts {
@@ -36,6 +40,9 @@ impl Counts {
             total.not_asked += counts.not_asked;
             total.solved += counts.solved;
             total.missions += counts.missions;
+            total.exercises_solved += counts.exercises_solved;
+            total.exercises += counts.exercises;
+            total.hints = total.hints.saturating_add(counts.hints);
         }
         total
     }
@@ -52,12 +59,15 @@ impl Counts {
     }
 
     /// The fields at the end. New ones go here, so that no column of a teacher's spreadsheet moves.
-    pub fn trailing_fields(&self) -> [(&'static str, usize); 4] {
+    pub fn trailing_fields(&self) -> [(&'static str, usize); 7] {
         [
             ("corrected", self.corrected),
             ("not_asked", self.not_asked),
             ("solved", self.solved),
             ("missions", self.missions),
+            ("exercises_solved", self.exercises_solved),
+            ("exercises", self.exercises),
+            ("hints", self.hints),
         ]
     }
 }
@@ -73,23 +83,36 @@ impl LessonResult {
     pub fn of(lesson: &AssignedLesson, progress: &Progress) -> LessonResult {
         let record = lesson.record(progress).cloned().unwrap_or_default();
         let solved_missions: Vec<String> = record.solved_missions().map(String::from).collect();
+        let score = Score::of_answers(&record, |task| lesson.is_guess(task));
         let not_asked = lesson.never_asked(&record);
 
         // A task that has been removed still counts for those who did it.
-        let questions = BTreeSet::from_iter(lesson.questions.iter().chain(record.answers.keys()));
+        let answered = record.answers.keys().filter(|task| !lesson.is_guess(task));
+        let questions = BTreeSet::from_iter(lesson.scored_questions().chain(answered));
         let missions = BTreeSet::from_iter(lesson.missions.iter().chain(&solved_missions));
+        let exercises = lesson.exercises.iter().map(String::as_str);
+        let exercises = BTreeSet::from_iter(exercises.chain(record.solved_exercises()));
 
         let counts = Counts {
             finished: record.finished.into(),
             assigned: 1,
-            right: record.answers.values().filter(|answer| answer.right).count(),
-            answered: record.answers.len(),
+            right: score.right,
+            answered: score.answered,
             questions: questions.len() - not_asked,
-            corrected: record.corrected_count(),
+            corrected: score.corrected,
             not_asked,
             solved: solved_missions.len(),
             missions: missions.len(),
+            exercises_solved: record.solved_exercises().count(),
+            exercises: exercises.len(),
+            hints: record.hints.values().copied().fold(0, usize::saturating_add),
         };
-        LessonResult { status: LessonStatus::of_record(Some(&record)), counts, solved_missions }
+
+        // A mission that is opened alone stores no position, so that the student's place in the course stays as it is.
+        let status = match LessonStatus::of_record(Some(&record)) {
+            LessonStatus::New if record.solved_count() > 0 => LessonStatus::Begun,
+            status => status,
+        };
+        LessonResult { status, counts, solved_missions }
     }
 }
