@@ -70,9 +70,20 @@ class Browser:
         # Chromium refuses its sandbox to root, and root alone needs to do without.
         root = ["--no-sandbox"] if os.geteuid() == 0 else []
         options = {"args": [*FLAGS, *root, f"--user-data-dir={folder}"]}
-        asked = {"browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
-        session = self.ask("POST", "", {"capabilities": {"alwaysMatch": asked}})
+        self.asked = {"browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}
+        self.start()
+
+    def start(self) -> None:
+        session = self.ask("POST", "", {"capabilities": {"alwaysMatch": self.asked}})
         self.address += "/" + session["sessionId"]
+
+    def restart(self) -> None:
+        """Quits Chromium, and starts it again with the same profile."""
+        errors = self.ask("POST", "/se/log", {"type": "browser"})
+        assert not errors, errors
+        self.ask("DELETE", "")
+        self.address = self.address.rpartition("/")[0]
+        self.start()
 
     def ask(self, method: str, path: str, body: object = None) -> Any:
         data = None if body is None else json.dumps(body).encode()

@@ -115,12 +115,9 @@ function listen() {
   canvas.addEventListener("click", tap);
   canvas.addEventListener("wheel", (event) => act("wheel", () => program.scroll(...cell(event), event.deltaY > 0)), { passive: true });
   addEventListener("hashchange", follow);
-  // Phones share or reload a link while the page is hidden, when timers may not run.
-  document.addEventListener("visibilitychange", () => pendingAddress && writeAddress());
   addEventListener("dragover", (event) => event.preventDefault());
   addEventListener("drop", (event) => (event.preventDefault(), openFiles(event.dataTransfer?.files ?? [])));
   chooser.addEventListener("change", () => openFiles(chooser.files ?? []).then(() => (chooser.value = "")));
-  addEventListener("storage", ({ key, newValue }) => key?.startsWith(STORAGE_PREFIX) && put(key, newValue));
   window.visualViewport?.addEventListener("resize", function () {
     // An on-screen keyboard shrinks the viewport. So does zooming, which must not change the layout.
     const height = this.height * this.scale;

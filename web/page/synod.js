@@ -9,6 +9,11 @@
  * @property {() => number} text
  * @property {() => number} text_length
  * @property {() => void} put
+ * @property {(hasUnsaved: boolean) => void} receive
+ * @property {() => void} changes
+ * @property {() => void} least_needed_runs
+ * @property {(isStored: boolean) => void} reload_note
+ * @property {() => void} restore
  * @property {(columns: number, rows: number, chinese: boolean, dark: boolean, still: boolean, today: number) => void} start
  * @property {(columns: number, rows: number) => void} resize
  * @property {(isTouch: boolean) => void} use_touch
@@ -26,15 +31,14 @@
  * @property {() => number} wake_in
  * @property {() => void} open
  * @property {() => void} take
- * @property {() => void} news
+ * @property {(withHeard: boolean) => void} news
  * @property {() => number} draw
  * @property {() => number} cursor
  */
 
 /**
  * What the program asks for: `news` in `web/src/lib.rs`.
- * @typedef {{ copy?: string, choose?: boolean, heard?: string[], files?: { name: string, text: string }[], address?: string,
- *   dialog?: Dialog }} News
+ * @typedef {{ copy?: string, choose?: boolean, heard?: string[], address?: string, dialog?: Dialog }} News
  */
 
 /**
@@ -42,8 +46,10 @@
  * @typedef {{ language: string, colors: [string, number][], panel: Panel | null, toolbar: Toolbar | null }} Frame
  */
 
-/** Files in this folder are saved in the browser. Other files are downloaded. */
-const STORAGE_PREFIX = "synod/";
+/** The key of the program's `reload_note` in the storage of this tab. */
+const RELOAD_NOTE = "synod-reload";
+/** How long a change without input waits to be saved, in milliseconds. With `URL_INTERVAL`, it stays below a second. */
+const SAVE_DELAY = 500;
 const NAMED = ["Backspace", "Enter", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown", "Home", "End", "PageUp", "PageDown",
   "Tab", "BackTab", "Delete", "Escape"];
 /** The code of the first named key. */
@@ -59,8 +65,8 @@ const chooser = /** @type {HTMLInputElement} */ (document.getElementById("files"
 
 /** @type {Program} */
 let program;
-/** When time was last advanced, and the timer for the next update. */
-let last = 0, timer = 0;
+/** When time was last advanced, and the timers for the next update and the next save. */
+let last = 0, timer = 0, saveTimer = 0;
 /** The longest blocking operation so far, and its duration. */
 const longest = { milliseconds: 0, what: "" };
 /** The last frame, and the size for which the cells were measured. */
@@ -91,8 +97,13 @@ function give(text, more = new Uint8Array()) {
 }
 
 /** @param {string} name @param {string | null} text */
-function put(name, text) {
+function giveFile(name, text) {
   give(text === null ? name : `${name}\0${text}`);
+}
+
+/** @param {string} name @param {string | null} text */
+function put(name, text) {
+  giveFile(name, text);
   program.put();
 }
 
@@ -155,7 +166,42 @@ function pass() {
   });
   // Changes that happen without input are announced when they end.
   if (hasMoved && program.wake_in() < 0) pollRequests();
+  else saveTimer ||= setTimeout(save, SAVE_DELAY);
   wait();
+}
+
+/** Saves the files and the address, without interrupting a screen reader. */
+function save() {
+  saveTimer = 0;
+  if (!hasStopped) pollRequests(false);
+}
+
+/** Saves everything now, because a hidden page may never run again. */
+function leave() {
+  if (hasStopped) return;
+  save();
+  if (pendingAddress) writeAddress();
+  program.reload_note(!hasFailed);
+  withTabStorage(() => sessionStorage.setItem(RELOAD_NOTE, returned()));
+}
+
+/** Returns to the work that this tab had open, unless a link has led here. */
+function restoreAfterReload() {
+  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  const note = navigation?.type !== "navigate" && withTabStorage(() => sessionStorage.getItem(RELOAD_NOTE));
+  dropReloadNote();
+  if (note) act("restore", () => (give(note), program.restore()));
+}
+
+const dropReloadNote = () => withTabStorage(() => sessionStorage.removeItem(RELOAD_NOTE));
+
+/** A browser that blocks this storage also blocks the other, about which the page warns. @template T @param {() => T} use */
+function withTabStorage(use) {
+  try {
+    return use();
+  } catch {
+    return null;
+  }
 }
 
 function wait() {
@@ -179,9 +225,10 @@ function act(what, action) {
 }
 
 /** Fetches the module's requests and handles them. */
-function pollRequests() {
-  timed("news", program.news);
+function pollRequests(withHeard = true) {
+  timed("news", () => program.news(withHeard));
   handleRequests(JSON.parse(returned()));
+  synchronize();
 }
 
 /** @param {News} news */
@@ -190,30 +237,9 @@ function handleRequests(news) {
   if (news.choose) chooser.click();
   if (news.dialog) showDialog(news.dialog);
   if (news.heard) tell(news.heard);
-  for (const { name, text } of news.files ?? []) {
-    if (name.startsWith(STORAGE_PREFIX)) withStorage(() => localStorage.setItem(name, text));
-    else {
-      download(name, text);
-      put(name, null);
-    }
-  }
   if (news.address !== undefined) showAddress(news.address);
   // A run that has outgrown the address gets a notice.
   if (news.address === "lab") timed("notice", draw);
-}
-
-let hasWarned = false;
-
-/** Uses the browser's storage. If it is blocked or full, says so once and goes on without it. @param {() => void} use */
-function withStorage(use) {
-  try {
-    use();
-  } catch {
-    const warning = byId("unsaved");
-    if (!hasWarned) warning.hidden = false;
-    hasWarned = true;
-    warning.onclick = () => (warning.hidden = true);
-  }
 }
 
 /** @param {string} name @param {string} text */
@@ -242,9 +268,11 @@ async function openFiles(files) {
   /** @type {string[]} */
   const names = [];
   for (const file of files) {
-    give(`${file.name}\0`, new Uint8Array(await file.arrayBuffer()));
+    // Files from different folders may have the same name.
+    const name = names.includes(file.name) ? file.name.replace(/(\.[^.]*)?$/, ` (${names.length + 1})$1`) : file.name;
+    give(`${name}\0`, new Uint8Array(await file.arrayBuffer()));
     program.put();
-    names.push(file.name);
+    names.push(name);
   }
   act("files", () => (give(names.join("\n")), program.take()));
 }
@@ -279,9 +307,7 @@ async function begin() {
   const missing = ["WebAssembly", "DecompressionStream", "ResizeObserver"].filter((name) => !Reflect.get(window, name));
   if (missing.length) return stop("missing", missing.join(", "));
   program = await load();
-  withStorage(() => {
-    for (const name of Object.keys(localStorage)) if (name.startsWith(STORAGE_PREFIX)) put(name, localStorage.getItem(name));
-  });
+  loadFiles();
   /** @param {string} what */
   const wants = (what) => matchMedia(what).matches;
   const isChinese = navigator.language.startsWith("zh"), isDark = !wants("(prefers-color-scheme: light)");
@@ -292,7 +318,11 @@ async function begin() {
   draw();
   performance.mark("first picture");
   listen();
+  listenToStorage();
+  addEventListener("pagehide", leave);
+  document.addEventListener("visibilitychange", () => (document.hidden ? leave() : dropReloadNote()));
   follow();
+  restoreAfterReload();
 }
 
 begin().catch((error) => stop("failed", panic || String(error)));

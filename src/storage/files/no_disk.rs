@@ -14,34 +14,56 @@ struct FileSystem {
     /// Counts the writes. It stands in for a clock.
     now: WriteTime,
     files: BTreeMap<PathBuf, StoredFile>,
+    /// When the program has written or deleted each file that the page has yet to hear of.
+    changed: BTreeMap<PathBuf, WriteTime>,
 }
 
 struct StoredFile {
+    /// Identifies the file, even after it is renamed.
+    created: WriteTime,
     modified: WriteTime,
     bytes: Vec<u8>,
 }
 
-static FILE_SYSTEM: Mutex<FileSystem> = Mutex::new(FileSystem { now: 0, files: BTreeMap::new() });
+static FILE_SYSTEM: Mutex<FileSystem> =
+    Mutex::new(FileSystem { now: 0, files: BTreeMap::new(), changed: BTreeMap::new() });
 
 fn file_system() -> MutexGuard<'static, FileSystem> {
     FILE_SYSTEM.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Writes a file, or deletes it if `bytes` is `None`.
-pub fn put(path: &Path, bytes: Option<Vec<u8>>) {
-    let mut system = file_system();
-    system.now += 1;
-    let modified = system.now;
+impl FileSystem {
+    fn note_change(&mut self, path: &Path) -> WriteTime {
+        self.now += 1;
+        self.changed.insert(path.into(), self.now);
+        self.now
+    }
 
-    match bytes {
-        Some(bytes) => system.files.insert(path.into(), StoredFile { modified, bytes }),
-        None => system.files.remove(path),
-    };
+    /// The file to write to, which is created if it is missing.
+    fn write(&mut self, path: &Path) -> &mut StoredFile {
+        let now = self.note_change(path);
+        let empty = StoredFile { created: now, modified: now, bytes: Vec::new() };
+        let file = self.files.entry(path.into()).or_insert(empty);
+        file.modified = now;
+        file
+    }
 }
 
-/// The names of all files, each with the time of its last write.
-pub fn all() -> Vec<(PathBuf, WriteTime)> {
-    file_system().files.iter().map(|(path, file)| (path.clone(), file.modified)).collect()
+/// Takes a file from the page, or deletes it if `bytes` is `None`. That is no change of the program's.
+pub fn put(path: &Path, bytes: Option<Vec<u8>>) {
+    let mut system = file_system();
+    match bytes {
+        Some(bytes) => system.write(path).bytes = bytes,
+        None => drop(system.files.remove(path)),
+    }
+    system.changed.remove(path);
+}
+
+/// The files that the program has written or deleted since the last call, in that order.
+pub fn take_changed() -> Vec<PathBuf> {
+    let mut changed: Vec<_> = std::mem::take(&mut file_system().changed).into_iter().collect();
+    changed.sort_by_key(|(_, time)| *time);
+    changed.into_iter().map(|(path, _)| path).collect()
 }
 
 /// The default folder for everything that the program stores.
@@ -102,37 +124,50 @@ pub fn stamp(path: &Path) -> Option<(WriteTime, u64)> {
 
 /// Renames a file.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    copy(from, to)?;
-    put(from, None);
+    let mut system = file_system();
+    let file = system.files.remove(from).ok_or(ErrorKind::NotFound)?;
+    *system.write(to) = file;
+    system.note_change(from);
     Ok(())
 }
 
 /// Copies a file.
 pub fn copy(from: &Path, to: &Path) -> io::Result<()> {
-    put(to, Some(read_state_file(from)?));
+    let bytes = read_state_file(from)?;
+    file_system().write(to).bytes = bytes;
     Ok(())
 }
 
 /// A file to append to.
 #[derive(Debug)]
 pub struct File {
+    /// Where it was opened.
     path: PathBuf,
+    created: WriteTime,
 }
 
 impl File {
+    /// Changes the contents, wherever the file is now.
+    fn change(&self, change: impl FnOnce(&mut Vec<u8>)) -> io::Result<()> {
+        let mut system = file_system();
+        let mut candidates = system.files.get_key_value(&self.path).into_iter().chain(&system.files);
+        let (path, _) =
+            candidates.find(|(_, file)| file.created == self.created).ok_or(ErrorKind::NotFound)?;
+
+        let path = path.clone();
+        change(&mut system.write(&path).bytes);
+        Ok(())
+    }
+
     /// Truncates the file or pads it with zeros.
     pub fn set_len(&self, length: u64) -> io::Result<()> {
-        let mut bytes = read_state_file(&self.path)?;
-        bytes.resize(length as usize, 0);
-        put(&self.path, Some(bytes));
-        Ok(())
+        self.change(|bytes| bytes.resize(length as usize, 0))
     }
 }
 
 impl Write for File {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let before = read_state_file(&self.path)?;
-        put(&self.path, Some([&before, bytes].concat()));
+        self.change(|contents| contents.extend_from_slice(bytes))?;
         Ok(bytes.len())
     }
 
@@ -143,10 +178,9 @@ impl Write for File {
 
 /// Opens a file to append to it.
 pub fn open_state_file(path: &Path) -> io::Result<File> {
-    if !is_taken(path) {
-        put(path, Some(Vec::new()));
-    }
-    Ok(File { path: path.into() })
+    let mut system = file_system();
+    let created = system.files.get(path).map(|file| file.created);
+    Ok(File { path: path.into(), created: created.unwrap_or_else(|| system.write(path).created) })
 }
 
 /// Creates a file, which needs no lock. Fails if the path is taken.
@@ -175,9 +209,9 @@ pub fn is_unlocked(path: &Path) -> bool {
     is_taken(path)
 }
 
-/// Returns a handle to the file. No lock is needed.
+/// Returns a handle that belongs to no file. No lock is needed.
 pub fn lock(path: &Path) -> io::Result<File> {
-    Ok(File { path: path.into() })
+    Ok(File { path: path.into(), created: 0 })
 }
 
 /// A file that is replaced atomically.
@@ -197,7 +231,7 @@ impl AtomicFile {
         if !overwrite && is_taken(&self.path) {
             return Err(write_error(&self.path, &ErrorKind::AlreadyExists.into()));
         }
-        put(&self.path, Some(text.into()));
+        file_system().write(&self.path).bytes = text.into();
         Ok(())
     }
 }

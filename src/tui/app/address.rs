@@ -21,6 +21,8 @@ use std::sync::Arc;
 
 /// The prefix of a run.
 const LAB_PREFIX: &str = "lab=";
+/// Ends the script of a run that the user has only watched, and that must not become the run to resume.
+const WATCHED: &str = "\n# watched";
 /// The prefix of a practice round about a whole protocol.
 const ROUND_PREFIX: &str = "practice=";
 /// A run that is too long for an address. It reopens only where it was played.
@@ -73,7 +75,7 @@ fn of_lesson(state: &State, screen: &LessonScreen) -> String {
 
 /// The address to give to somebody else. A mission opens at its introduction, and a teacher's lesson as a whole.
 pub fn to_share(state: &State) -> Result<String, Diagnostic> {
-    let address = of(state);
+    let address = of(state).trim_end_matches(WATCHED).to_string();
     match address.as_str() {
         LAST_LAB => Err(Diagnostic::plain("browser.too-long")),
         TRACE => Err(Diagnostic::plain("browser.no-trace-link")),
@@ -121,7 +123,8 @@ fn of_lab(lab: &Lab) -> String {
 
     // A link without captions is better than none.
     let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);
-    fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}", text.trim_end()))
+    let suffix = if lab.has_run() && !lab.is_worth_resuming() { WATCHED } else { "" };
+    fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}{suffix}", text.trim_end()))
 }
 
 /// Opens an address. An invalid one opens the home screen with a message.
@@ -138,7 +141,11 @@ pub fn open(state: &mut State, address: &str) {
 /// Opens an address while nothing else is open.
 fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     if let Some(script) = address.strip_prefix(LAB_PREFIX) {
-        return open_script(state, script);
+        open_script(state, script)?;
+        if let Some(lab) = state.screens.lab_mut() {
+            lab.is_stock |= script.ends_with(WATCHED);
+        }
+        return Ok(());
     }
     if let Some(protocol) = address.strip_prefix(ROUND_PREFIX) {
         open_round(state, protocol);

@@ -4,7 +4,7 @@
 //! A web page hands over the files that the user has picked, and their contents decide what they are. A *trace* or
 //! *recording* is the log of somebody's own Raft implementation, which is checked and then shown in the lab.
 
-use super::{State, address, own_lesson, store};
+use super::{State, address, notify, own_lesson, store};
 use crate::catalog::Setup;
 use crate::judge::{input, verdict};
 use crate::model::decoding::decode;
@@ -18,13 +18,17 @@ use crate::tui::lab::{self, Notice};
 use std::path::Path;
 use std::sync::Arc;
 
-/// Opens the chosen files. Several are the logs of several nodes.
+/// How much of a file is searched for the tables of progress, in bytes.
+const SEARCHED_BYTES: u64 = 65_536;
+
+/// Opens the chosen files. Several are exports of progress, or the logs of several nodes.
 pub fn open(state: &mut State, names: &[String]) {
     let Some(first) = names.first() else { return };
-    if names.len() == 1
-        && let Ok(progress) = read_progress_file(first)
-    {
-        return import_progress(state, progress);
+    let exports: Vec<_> = names.iter().map(read_progress_file).collect();
+    // Any JSON object reads as empty progress, even a node's log of one line.
+    let is_export = |progress: &Progress| names.len() == 1 || has_results(progress);
+    if exports.iter().flatten().any(is_export) || names.iter().any(|name| looks_like_export(name)) {
+        return import_progress(state, exports);
     }
 
     let is_recording = names.iter().all(|name| input::is_record(name));
@@ -34,12 +38,47 @@ pub fn open(state: &mut State, names: &[String]) {
     }
 }
 
-/// Merges progress. The current screen is closed, because it may depend on the old one.
-fn import_progress(state: &mut State, progress: Progress) {
-    address::close(state);
-    let warning = store(state).take_in(progress);
-    show_home(state);
-    state.notice = Some(warning.unwrap_or_else(|| UiText::plain("browser.taken-in")));
+fn has_results(progress: &Progress) -> bool {
+    !progress.lessons.is_empty() || !progress.practice().rules.is_empty()
+}
+
+/// Whether a file is meant as progress, even if it is damaged or from a newer version. Unlike a lesson, it has no tasks.
+fn looks_like_export(name: &str) -> bool {
+    let text = decode(&files::read_prefix(Path::new(name), SEARCHED_BYTES).unwrap_or_default()).text;
+    let has_line = |start: &str| text.lines().any(|line| line.starts_with(start));
+    (Path::new(name).ends_with(FILE) || has_line("[lessons.") || has_line("[practice."))
+        && !has_line("[[task")
+}
+
+/// Merges the exports that could be read, and says what is wrong with the first that could not. A merge closes the
+/// current screen, because that may depend on the old progress.
+fn import_progress(state: &mut State, exports: Vec<Result<Progress, Diagnostic>>) {
+    let mut warning = None;
+    for export in exports {
+        let problem = match export {
+            Ok(progress) => {
+                address::close(state);
+                let unsaved = store(state).take_in(progress);
+                show_home(state);
+                unsaved
+            }
+            Err(error) => Some(error.what),
+        };
+        warning = warning.or(problem);
+    }
+    notify(state, warning.unwrap_or_else(|| UiText::plain("browser.taken-in")));
+}
+
+/// Reads the progress again after another tab has replaced its file. The results in memory are merged into it if they
+/// were not saved, or if the new file cannot be read.
+pub fn reload_progress(state: &mut State, has_unsaved: bool) {
+    let Some(earlier) = state.store.take() else { return };
+    let (mut reloaded, warning) = Progress::open(state.settings.folder());
+    if has_unsaved || warning.is_some() || !earlier.is_saved() {
+        reloaded.take_in(earlier.progress().clone());
+    }
+    state.store = Some(reloaded);
+    state.notice = warning.or(state.notice.take());
 }
 
 /// Checks a recorded run, and shows the result above the run in the lab.
@@ -85,7 +124,7 @@ fn open_lesson_or_run(state: &mut State, name: &str) -> Result<(), Diagnostic> {
 /// Writes the learner's progress to a file, so that it can be imported elsewhere.
 pub fn export_progress(state: &mut State) {
     let progress = store(state).progress();
-    if progress.lessons.is_empty() && progress.practice().rules.is_empty() {
+    if !has_results(progress) {
         state.notice = Some(UiText::plain("browser.nothing"));
         return;
     }

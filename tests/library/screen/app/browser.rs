@@ -10,6 +10,7 @@ use synod::lesson::markup::Text;
 use synod::lesson::runner::Page;
 use synod::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
 use synod::model::NodeId;
+use synod::progress::record::Progress;
 use synod::storage::settings::Settings;
 use synod::tui::action::UiCommand;
 use synod::tui::app::{State, address, files, screen_reader, update, view};
@@ -162,6 +163,55 @@ fn drop_file(state: &mut State, folder: &tempfile::TempDir, name: &str, text: &s
     let file = folder.path().join(name);
     std::fs::write(&file, text).unwrap();
     files::open(state, &[file.display().to_string()]);
+}
+
+#[test]
+fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
+    let export = |lesson: &str| {
+        let mut progress = Progress::default();
+        progress.lessons.entry(lesson.into()).or_default().finished = true;
+        progress.text()
+    };
+    let damaged = export("one-server").replace("true", "tr");
+    let newer = export("one-server").replace("schema = 1", "schema = 2");
+    let cases = [
+        (vec![export("quorum"), export("one-server")], 2, "Progress imported."),
+        (vec![damaged.clone(), export("quorum")], 1, "0.toml is corrupted at line"),
+        (vec![damaged], 0, "0.toml is corrupted at line"),
+        (vec![newer], 0, "0.toml was written by a newer version"),
+    ];
+
+    for (texts, lessons, message) in cases {
+        let folder = tempfile::tempdir().unwrap();
+        let mut state = home(&folder);
+        let name = |index| folder.path().join(format!("{index}.toml")).display().to_string();
+        let names: Vec<String> = (0..texts.len()).map(name).collect();
+        names.iter().zip(&texts).for_each(|(name, text)| std::fs::write(name, text).unwrap());
+
+        files::open(&mut state, &names);
+        assert!(heard(&state).contains(message), "{}", heard(&state));
+        assert_eq!(state.store.as_ref().unwrap().progress().lessons.len(), lessons);
+    }
+}
+
+#[test]
+fn a_run_that_was_only_watched_stays_so_at_its_address_but_not_in_a_link() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut state = home(&folder);
+    lab::update::open_to_break_a_rule(&mut state, "raft");
+    press(&mut state, "g g");
+    let (watched, shared) = (address::of(&state), address::to_share(&state).unwrap());
+
+    for (address, keys, is_resumed) in
+        [(&watched, "← space g", false), (&watched, "2 k", true), (&shared, "", true)]
+    {
+        let folder = tempfile::tempdir().unwrap();
+        let mut state = home(&folder);
+        address::open(&mut state, address);
+        press(&mut state, keys);
+        address::open(&mut state, "");
+        assert_eq!(state.previous_lab.is_some(), is_resumed, "{keys}");
+    }
 }
 
 #[test]

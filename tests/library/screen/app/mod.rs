@@ -1,7 +1,7 @@
 //! The screens besides the lab and the lessons, and what all screens share: themes, widgets and the browser's controls.
 
 mod addresses;
-mod browser;
+pub mod browser;
 mod earlier_runs;
 pub mod fact_check;
 pub mod home;

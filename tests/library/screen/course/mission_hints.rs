@@ -26,6 +26,7 @@ use synod::tui::lesson::update;
 mod by_hand;
 mod credit;
 mod own_cluster;
+mod reload;
 
 /// The most presses of `H` that a win may take.
 const MAX_HINTS: usize = 50;

@@ -1,0 +1,174 @@
+// @ts-check
+// Keeps the program's files in the browser's local storage, which all tabs share.
+//
+// The program works on files in memory. What it changes stays *unsaved* until the storage has taken it. What another tab has
+// stored is always passed to the program before the same name is written, so that the program can merge the two.
+
+/** Files in this folder are saved in the browser. Other files are downloaded. */
+const STORAGE_PREFIX = "synod/";
+/** Precedes the name of a run, in the key of the time at which it was written. */
+const TIME_PREFIX = "synod-written/";
+/** The key with which free room is measured. */
+const PROBE = "synod-probe";
+
+/** Each file as this tab last saw it in the storage. @type {Map<string, string>} */
+const seenFiles = new Map();
+/** The changes that the storage lacks, in the order of writing. A deleted file is `null`. @type {Map<string, string | null>} */
+const unsaved = new Map();
+/** The highest time of any run, which keeps the order if the clock is set back. */
+let latestTime = 0;
+/** Whether the last use of the storage has failed. */
+let hasFailed = false;
+
+/** @param {string} name */
+const isRun = (name) => name.endsWith(".synod");
+
+/** Runs of versions that stored no times count as the oldest. @param {string} name */
+const timeOf = (name) => Number(localStorage.getItem(TIME_PREFIX + name)) || 0;
+
+/** The names of the stored files and of those that were stored, from the oldest. The browser's own order is arbitrary. */
+function namesByAge() {
+  const names = new Set([...Object.keys(localStorage).filter((name) => name.startsWith(STORAGE_PREFIX)), ...seenFiles.keys()]);
+  const files = [...names].map((name) => ({ name, time: timeOf(name) })), { compare } = new Intl.Collator("en", { numeric: true });
+  return files.sort((one, other) => one.time - other.time || compare(one.name, other.name)).map(({ name }) => name);
+}
+
+/** Reads a file, and notes that this tab has seen it. @param {string} name */
+function readFile(name) {
+  const text = localStorage.getItem(name);
+  if (text === null) seenFiles.delete(name);
+  else seenFiles.set(name, text);
+  latestTime = Math.max(latestTime, timeOf(name));
+  return text;
+}
+
+/** Passes all files to the program, before it starts. */
+function loadFiles() {
+  withStorage(() => (namesByAge().forEach((name) => put(name, readFile(name))), true));
+}
+
+/** Takes the changes that the program has made, and downloads the files that are not for the storage. */
+function collectChanges() {
+  program.changes();
+  for (const { name, text } of /** @type {{ name: string, text: string | null }[]} */ (JSON.parse(returned()))) {
+    if (name.startsWith(STORAGE_PREFIX)) {
+      unsaved.delete(name);
+      unsaved.set(name, text);
+    } else if (text !== null) {
+      download(name, text);
+      put(name, null);
+    }
+  }
+}
+
+/** Passes those of these files to the running program that have changed in the storage. @param {string[]} names */
+function receive(names) {
+  for (const name of names) {
+    const before = seenFiles.get(name) ?? null, text = readFile(name);
+    if (text === before || (text === null && unsaved.has(name))) continue;
+    giveFile(name, text);
+    timed("storage", () => program.receive(unsaved.delete(name)));
+    collectChanges();
+  }
+}
+
+/** Takes in what other tabs have changed of these files, and stores the program's changes. @param {() => string[]} names */
+function synchronize(names = () => []) {
+  collectChanges();
+  withStorage(() => {
+    receive([...names(), ...unsaved.keys()]);
+    for (const [name, text] of unsaved) if (text !== null && (storeFile(name, text) || storeInPlaceOfRuns(name, text))) unsaved.delete(name);
+
+    // A file that was renamed keeps its old name until it is stored under the new one.
+    if ([...unsaved.values()].some((text) => text !== null)) return false;
+    unsaved.forEach((_, name) => (removeFile(name), seenFiles.delete(name)));
+    unsaved.clear();
+    return true;
+  });
+}
+
+/** Returns whether there was room. @param {string} key @param {string} text */
+function trySet(key, text) {
+  try {
+    localStorage.setItem(key, text);
+    return true;
+  } catch (error) {
+    if (error instanceof DOMException && error.name === "QuotaExceededError") return false;
+    throw error;
+  }
+}
+
+/** Stores a file, and a run's time. Returns whether there was room. @param {string} name @param {string} text */
+function storeFile(name, text) {
+  const time = String(latestTime = Math.max(Date.now(), latestTime + 1));
+  // The first time reserves the room for all later ones.
+  if (isRun(name) && !timeOf(name) && !trySet(TIME_PREFIX + name, time)) return false;
+  if (!trySet(name, text)) return false;
+  if (isRun(name)) trySet(TIME_PREFIX + name, time);
+  seenFiles.set(name, text);
+  return true;
+}
+
+/** @param {string} name */
+function removeFile(name) {
+  localStorage.removeItem(name);
+  localStorage.removeItem(TIME_PREFIX + name);
+}
+
+/** The characters that a key and its text take. @param {string} key @param {string | null} [text] */
+const sizeOf = (key, text = localStorage.getItem(key)) => (text === null ? 0 : key.length + text.length);
+
+/**
+ * Deletes as few runs as it takes to store progress or a run, and none if it would still not fit. Returns whether it is stored.
+ * @param {string} name @param {string} text
+ */
+function storeInPlaceOfRuns(name, text) {
+  if (!isRun(name) && !name.startsWith(`${STORAGE_PREFIX}progress`)) return false;
+  timed("runs", program.least_needed_runs);
+  const runs = /** @type {{ name: string, is_copy: boolean }[]} */ (JSON.parse(returned())).filter((run) => !unsaved.has(run.name));
+
+  const timeSize = isRun(name) ? sizeOf(TIME_PREFIX + name, String(latestTime)) : 0;
+  const needed = sizeOf(name, text) + timeSize - sizeOf(name) - sizeOf(TIME_PREFIX + name);
+  const missing = runs.reduce((rest, run) => rest - sizeOf(run.name) - sizeOf(TIME_PREFIX + run.name), needed);
+  if (!runs.length || (missing > 0 && !trySet(PROBE, " ".repeat(missing)))) return false;
+  localStorage.removeItem(PROBE);
+
+  return runs.some((run) => {
+    removeFile(run.name);
+    const isWritten = storeFile(name, text);
+    receive([run.name]);
+    showWarning(run.is_copy ? "deleted-copies" : "deleted-runs", true);
+    return isWritten;
+  });
+}
+
+/** Warns while the storage is blocked or full, and goes on without it. @param {() => boolean} use Returns whether it has succeeded. */
+function withStorage(use) {
+  const hadFailed = hasFailed;
+  try {
+    // Where the storage is blocked, even its name fails.
+    hasFailed = !localStorage || !use();
+  } catch {
+    hasFailed = true;
+  }
+  if (hasFailed !== hadFailed) showWarning("not-stored", hasFailed);
+}
+
+/** Shows or hides one text of the banner. A click hides all. @param {string} id @param {boolean} isShown */
+function showWarning(id, isShown) {
+  const banner = byId("unsaved"), texts = [...banner.querySelectorAll("section")];
+  byId(id).hidden = !isShown;
+  banner.hidden = texts.every((text) => text.hidden);
+  banner.onclick = () => texts.forEach((text) => showWarning(text.id, false));
+}
+
+function listenToStorage() {
+  addEventListener("storage", ({ key }) => {
+    // Any change may have made room.
+    if (key === null) act("storage", () => synchronize(namesByAge));
+    else if (key.startsWith(STORAGE_PREFIX)) act("storage", () => synchronize(() => [key]));
+    else if (unsaved.size) act("storage", synchronize);
+  });
+  // A page that the browser has kept for Back has missed those events.
+  addEventListener("pageshow", ({ persisted }) => persisted && act("storage", () => synchronize(namesByAge)));
+}
