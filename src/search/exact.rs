@@ -24,6 +24,7 @@ use crate::sim::Simulation;
 use std::sync::Arc;
 
 pub mod acceptors;
+pub(crate) mod budget;
 mod driver;
 pub(crate) mod fate;
 mod log_search;

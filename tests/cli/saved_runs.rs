@@ -259,30 +259,13 @@ fn a_compact_trace_grows_linearly_and_is_judged_like_the_full_one() {
 }
 
 #[test]
-#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_written_script_that_passes_only_in_format_4_still_passes() {
+fn a_written_script_runs_in_format_4_only_if_it_says_so() {
     let script = include_str!("../fixtures/catch-up.synod");
-    let (_, commands) = script.split_once('\n').unwrap();
     let place = Place::new();
-    place.write("commands", commands);
-    place.write("catch-up.synod", script);
-    for output in [
-        place.synod(&["page", "catch-up.synod", "-o", "page.html"]),
-        place.synod(&["measure", "catch-up.synod", "--value", "time", "--runs", "1"]),
-        place.play(script, &[]),
-        place.fed(&["play"], script),
-        place.fed(&["diagram", "-"], script),
-        place.synod(&["play", "multi-paxos", "commands", "--nodes", "3"]),
-    ] {
-        assert!(output.code == Some(0) && output.err.contains("as in format 4"), "{output:?}");
+    for output in [place.play(script, &["-q"]), place.fed(&["play", "-q"], script)] {
+        assert!(output.code == Some(1) && output.err.contains("n3.store.x == 4"), "{output:?}");
     }
-
-    let versioned = script.replace("nodes=3", "nodes=3 format=5");
-    for failing in [versioned, format!("{script}expect false\n")] {
-        assert_ne!(place.play(&failing, &[]).code, Some(0));
-        assert_ne!(place.fed(&["play"], &failing).code, Some(0));
-    }
-    place.play("cluster multi-paxos\nwrite n1 x=1\nsettle\n", &[]).good();
+    place.play(script.replace("nodes=3", "nodes=3 format=4"), &["-q"]).good();
 }
 
 #[test]

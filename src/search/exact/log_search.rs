@@ -167,6 +167,11 @@ impl<'a> LogSearch<'a> {
         None
     }
 
+    /// The number of states that it has found.
+    pub fn state_count(&self) -> usize {
+        self.visited.len()
+    }
+
     /// Builds the tree of all logs that the nodes have, or that the senders can give them.
     fn new(logs: &[Vec<u64>], senders: &'a [Sender]) -> LogSearch<'a> {
         let extended_logs: Vec<Vec<u64>> = senders.iter().map(|sender| extended_log(sender, logs)).collect();

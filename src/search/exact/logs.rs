@@ -92,8 +92,11 @@ pub fn verdicts(logs: &[Vec<u64>]) -> Option<Vec<EntryVerdict>> {
 
 /// Like [`verdicts`], but these senders can still act in terms that have already begun.
 pub(super) fn verdicts_with(logs: &[Vec<u64>], senders: &[Sender]) -> Option<Vec<EntryVerdict>> {
-    let search = LogSearch::run(logs, senders, MAX_STATES)?;
+    LogSearch::run(logs, senders, MAX_STATES).map(|search| verdicts_of(&search, logs))
+}
 
+/// The verdicts that follow from a finished search over these logs.
+pub(super) fn verdicts_of(search: &LogSearch<'_>, logs: &[Vec<u64>]) -> Vec<EntryVerdict> {
     // The set removes the copies of an entry, and sorts by index.
     let mut entries = BTreeSet::new();
     for log in logs {
@@ -101,7 +104,7 @@ pub(super) fn verdicts_with(logs: &[Vec<u64>], senders: &[Sender]) -> Option<Vec
             entries.insert((offset + 1, term));
         }
     }
-    Some(entries.into_iter().map(|(index, term)| judge(&search, LogEnd { term, index })).collect())
+    entries.into_iter().map(|(index, term)| judge(search, LogEnd { term, index })).collect()
 }
 
 fn judge(search: &LogSearch<'_>, entry: LogEnd) -> EntryVerdict {

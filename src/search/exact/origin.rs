@@ -15,12 +15,10 @@
 //! helps only as the highest report of a majority, and otherwise restricts later ballots. So the search tries at most
 //! one hidden acceptance per ballot, only of a value that is still needed, and in the lowest unused ballot.
 
+use super::budget::{Budget, Exhausted};
 use crate::model::{Ballot, NodeId, NodeSet, majority};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
-
-/// How many ballots the search may try for one state. That takes less than a second.
-const MAX_TRIES: u32 = 500_000;
 
 /// A ballot and its value. Proposals are ordered by ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -58,21 +56,28 @@ pub(super) enum Origin {
     TooLarge,
 }
 
-/// Searches for a run in which these nodes, which are sorted, propose. No ballot may have two values.
-pub(super) fn origin(acceptors: &[Acceptor], proposers: &[NodeId]) -> Origin {
+/// Searches for a run in which these nodes, which are sorted, propose. No ballot may have two values. The run has higher
+/// promises than the acceptors only if there is none without them.
+pub(super) fn origin(acceptors: &[Acceptor], proposers: &[NodeId], budget: &mut Budget) -> Origin {
     let mut finals: Vec<Proposal> = acceptors.iter().filter_map(|acceptor| acceptor.accepted).collect();
     finals.sort_unstable();
     finals.dedup();
 
+    let exact: Vec<Acceptor> =
+        acceptors.iter().map(|acceptor| Acceptor { may_promise_more: false, ..*acceptor }).collect();
     let search = Search { acceptors, finals: &finals, proposers };
-    let mut tries_left = MAX_TRIES;
-    match search.find_run(&mut tries_left) {
+    let mut result = Search { acceptors: &exact, ..search }.find_run(budget);
+    if matches!(result, Ok(None)) && acceptors.iter().any(|acceptor| acceptor.may_promise_more) {
+        result = search.find_run(budget);
+    }
+
+    match result {
         Ok(Some(ballots)) => Origin::Run(ballots),
         Ok(None) => {
-            let proposal = search.first_unexplained(&mut tries_left);
+            let proposal = search.first_unexplained(budget);
             Origin::Unexplained { proposal, promisers: search.possible_promisers(proposal.ballot) }
         }
-        Err(OutOfTries) => Origin::TooLarge,
+        Err(Exhausted) => Origin::TooLarge,
     }
 }
 
@@ -129,8 +134,6 @@ struct Report {
     value: u8,
 }
 
-struct OutOfTries;
-
 struct Search<'a> {
     acceptors: &'a [Acceptor],
     /// The final proposals, sorted by ballot.
@@ -140,7 +143,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     /// A best-first search for a run that makes all final proposals. Returns its ballots, if there is one.
-    fn find_run(&self, tries_left: &mut u32) -> Result<Option<Vec<PlayedBallot>>, OutOfTries> {
+    fn find_run(&self, budget: &mut Budget) -> Result<Option<Vec<PlayedBallot>>, Exhausted> {
         if distinct_values(self.finals).len() > self.max_surviving_values() {
             return Ok(None);
         }
@@ -156,7 +159,7 @@ impl Search<'_> {
             }
 
             for played in self.next_ballots(&prefixes[parent]) {
-                *tries_left = tries_left.checked_sub(1).ok_or(OutOfTries)?;
+                budget.spend(1)?;
                 let extended = self.extend(&prefixes[parent], Edge { parent, played });
 
                 let shape = self.shape(&extended);
@@ -173,11 +176,11 @@ impl Search<'_> {
     }
 
     /// After a failed search, finds the lowest final proposal that no run can make together with those before it.
-    fn first_unexplained(&self, tries_left: &mut u32) -> Proposal {
+    fn first_unexplained(&self, budget: &mut Budget) -> Proposal {
         let last = self.finals.len() - 1;
         for index in 0..last {
             let shorter = Search { finals: &self.finals[..=index], ..*self };
-            let result = shorter.find_run(tries_left);
+            let result = shorter.find_run(budget);
             if matches!(result, Ok(None)) {
                 return self.finals[index];
             }

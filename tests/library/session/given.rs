@@ -298,3 +298,27 @@ fn an_entry_that_is_given_as_committed_is_not_committed_again() {
     assert!(show(&session, "why commit n1").contains("has been 2"));
     assert_eq!(show(&session, "why commit n1 1"), "n1 had already committed entry 1 in the initial state.\n");
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn all_slots_share_one_budget_and_a_hard_one_hides_no_contradiction() {
+    use crate::common::stopwatch::Stopwatch;
+
+    let verdict = |hard_slots: usize, last_slot: fn(u8) -> String| {
+        let acceptors = (1..=9).map(|node| {
+            format!("n{node} {}{}", format!("{node}.{node}:x,").repeat(hard_slots), last_slot(node))
+        });
+        let script =
+            format!("cluster multi-paxos nodes=9\ngiven {}", acceptors.collect::<Vec<_>>().join("; "));
+        let stopwatch = Stopwatch::start();
+        (crate::common::sessions::played(&script).contradiction().is_some(), stopwatch.used())
+    };
+
+    let (is_refuted, one_slot) = verdict(1, |_| "-".into());
+    assert!(!is_refuted);
+    let (is_refuted, many_slots) = verdict(8, |_| "-".into());
+    assert!(!is_refuted && many_slots < 3 * one_slot, "{many_slots:?} and {one_slot:?}");
+
+    // No majority can have been empty for nine different values.
+    assert!(verdict(3, |node| format!("{node}.{node}:v{node}")).0);
+}

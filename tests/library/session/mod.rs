@@ -18,6 +18,7 @@ mod given_lines;
 mod given_logs;
 mod guarantees;
 mod history;
+mod isolate;
 mod linearizability;
 mod lookalikes;
 mod loss;

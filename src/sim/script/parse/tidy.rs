@@ -86,9 +86,14 @@ fn is_prompt(ch: char) -> bool {
 
 /// The first word of a command, as it is meant. A verb is returned under its stored name.
 pub(crate) fn verb(line: &str) -> String {
-    let typed = line.trim_start_matches(is_prompt).split_whitespace().next().unwrap_or_default();
-    let word = fold(typed).to_ascii_lowercase();
+    let word = typed_verb(line);
     stored_verb(&word).map_or(word, String::from)
+}
+
+/// Like [`verb`], but an alias stays as it is.
+pub(crate) fn typed_verb(line: &str) -> String {
+    let typed = line.trim_start_matches(is_prompt).split_whitespace().next().unwrap_or_default();
+    fold(typed).to_ascii_lowercase()
 }
 
 /// Tidies a line, and removes its comment.

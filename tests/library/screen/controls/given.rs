@@ -1,9 +1,10 @@
 //! A given state in the lab: typing it, reading and watching the run to it, and resuming it.
 
+use crate::common::folders::paths_in;
 use crate::common::random::Numbers;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, new_state, screen};
+use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, new_state, node, screen};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::sim::script::Placed;
@@ -154,10 +155,38 @@ fn a_resumed_run_has_the_state_that_was_filled_in_afresh() {
         &["given n1 1:x=3; n2 1"],
         &["given n1 1:x=3; n2 1", "plant n1 log=1:1a"],
         &["given S1: 1 1, S2: 1"],
+        &["given n1 1,3", "given n2 1,3,3", "given n3 1,2"],
+        &["given n1 1 term=1 vote=n2; n2 1; n3 1"],
+        &["given n1 1,1 vote=n1", "given n2 - vote=n1", "given n3 1,1 vote=n1"],
     ] {
         assert_eq!(assert_resumes(stored, lines).contradiction(), None, "{lines:?}");
     }
     assert_resumes("cluster paxos format=5", &["given A1: (4, fig), A2: ⊥, A3: (6, lime)"]);
+}
+
+/// Release 0.16 wrote each journal, and saved the run beside it in the same session. Never regenerate them.
+#[test]
+fn the_journals_of_0_16_resume_in_the_state_that_it_reached() {
+    let mut journals = paths_in("tests/fixtures/v0.16.0/given");
+    journals.retain(|path| path.extension().unwrap() == "journal");
+    assert!(!journals.is_empty());
+    for path in journals {
+        let folder = tempfile::tempdir().unwrap();
+        std::fs::copy(&path, folder.path().join("lab-1.synod")).unwrap();
+        let (resumed, warning) = journal::reopen(&Settings::read(Some(folder.path().into()))).unwrap();
+
+        let saved = std::fs::read_to_string(path.with_extension("synod")).unwrap();
+        assert_eq!((resumed.script(), warning), (saved.clone(), None), "{path:?}");
+        assert_eq!(Session::from_script(&saved).unwrap().0.script(), saved);
+    }
+}
+
+#[test]
+fn a_resumed_run_keeps_the_cuts_that_isolate_has_kept() {
+    let lines =
+        ["isolate n1", "isolate n2", "heal", "cut n1>n2", "isolate n3", "isolate n3", "isolate n1,n2,n3"];
+    let resumed = assert_resumes("cluster raft nodes=3", &lines);
+    assert!(resumed.facts().is_cut(node(1), node(2)) && !resumed.facts().is_cut(node(2), node(1)));
 }
 
 #[test]

@@ -1,0 +1,58 @@
+//! The command `isolate`, which cuts some nodes off from all others and keeps the earlier cuts.
+//!
+//! The parser knows no state, so it reads `isolate n1` as the partition `n1 | n2,n3`, which replaces all cuts. A session
+//! turns that into the events that add to its cuts. Only those events are recorded, so no saved run contains `isolate`.
+//! A lesson file does, and there it stays a partition.
+
+use super::Session;
+use crate::model::{Event, Facts, Groups, Link, NodeId, NodeSet};
+use crate::sim::parse::typed_verb;
+use crate::sim::script::ScriptCommand;
+
+/// Whether a line is an `isolate` command.
+pub(crate) fn is_isolate(line: &str) -> bool {
+    typed_verb(line) == "isolate"
+}
+
+/// Whether a partition would heal a link that is cut now.
+pub(crate) fn heals_a_cut(Groups(groups): &Groups, facts: &Facts) -> bool {
+    let is_cut_within =
+        |group: &NodeSet| group.iter().any(|node| !facts.cuts[node.index()].among(*group).is_empty());
+    groups.iter().any(is_cut_within)
+}
+
+/// The command that cuts all links between some nodes and the others, and leaves the remaining links as they are.
+pub(crate) fn isolation(nodes: NodeSet, facts: &Facts) -> ScriptCommand {
+    let all = NodeSet::full(facts.config.nodes);
+    let others = all.without(nodes);
+    let side = |node| if nodes.contains(node) { nodes } else { others };
+    let reached = |node: NodeId| side(node).without(facts.cuts[node.index()]);
+
+    // One partition is shorter than a cut for each link. It replaces all cuts, so it must list all groups.
+    let forms_groups = all.iter().all(|node| reached(node).iter().all(|peer| reached(peer) == reached(node)));
+    if forms_groups {
+        let first_nodes = all.iter().filter(|node| reached(*node).iter().next() == Some(*node));
+        return Event::Partition(Groups(first_nodes.map(reached).collect())).into();
+    }
+
+    let links = nodes.iter().flat_map(|from| others.iter().map(move |to| Link { from, to, both: true }));
+    let (cut, working): (Vec<_>, Vec<_>) =
+        links.partition(|link| link.directions().all(|(from, to)| facts.is_cut(from, to)));
+    // Without an event, a journal would record the command as it was typed.
+    let links = if working.is_empty() { cut } else { working };
+    ScriptCommand::Each(links.into_iter().map(Event::Cut).collect())
+}
+
+impl Session {
+    /// If `line` is an `isolate` whose partition would heal a link, the command that keeps all cuts. Otherwise `parsed`.
+    pub(super) fn keep_cuts(&self, line: &str, parsed: ScriptCommand) -> ScriptCommand {
+        if let ScriptCommand::Event(Event::Partition(groups)) = &parsed
+            && is_isolate(line)
+            && let facts = self.facts()
+            && heals_a_cut(groups, &facts)
+        {
+            return isolation(groups.0[0], &facts);
+        }
+        parsed
+    }
+}

@@ -1,0 +1,40 @@
+//! `isolate` adds to the cuts of a run, except in a lesson file.
+
+use crate::common::random::Numbers;
+use crate::common::sessions::played;
+use std::sync::atomic::AtomicUsize;
+use synod::measure::Plan;
+use synod::model::NodeId;
+
+#[test]
+fn isolate_cuts_the_links_of_its_nodes_and_changes_no_other() {
+    let others = ["heal", "cut n1>n2", "cut n3-n4", "heal n1-n2", "partition n1,n4 | n2 | n3"];
+    let lists = ["n1", "n2", "n3", "n4", "n1,n2", "n2,n3,n4", "n1,n2,n3,n4"];
+    let mut random = Numbers(1);
+    let mut session = played("cluster raft nodes=4");
+    for _ in 0..100 {
+        // Healing a link that works is refused.
+        let _ = session.read(random.one_of(&others), &mut |_| {});
+        let before = session.facts();
+        let list = random.one_of(&lists);
+        session.read(&format!("{} {list}", random.one_of(&["isolate", ":Isolate"])), &mut |_| {}).unwrap();
+
+        let after = session.facts();
+        for (from, to) in NodeId::all(4).flat_map(|from| NodeId::all(4).map(move |to| (from, to))) {
+            let crosses = list.contains(from.name()) != list.contains(to.name());
+            assert_eq!(after.is_cut(from, to), crosses || before.is_cut(from, to), "{list}: {from}>{to}");
+        }
+    }
+
+    let saved = session.script();
+    assert!(!saved.contains("isolate"));
+    assert_eq!(played(&saved).facts().cuts, session.facts().cuts);
+}
+
+#[test]
+fn a_measurement_keeps_the_earlier_cuts() {
+    let lines = ["timeout n1", "settle", "isolate n2", "isolate n3", "write n1 x=1", "settle"];
+    let plan = Plan::new(played("cluster raft nodes=3").setup(), &[], 2).unwrap();
+    let values = plan.play(&lines, "n1.commitIndex", 1, &AtomicUsize::new(0)).unwrap();
+    assert_eq!(plan.distributions(&values)[0].ranks, Some([0.0; 4]));
+}
