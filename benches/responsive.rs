@@ -3,6 +3,9 @@
 //! It plays the labs, every lesson, practice and both search boxes at 80×24, and times each key with the frame after
 //! it. The ticks between keys are timed too, because a key waits for them. An argument such as `lessons` selects one
 //! part. The yardstick is a key that changes nothing on the home screen. Nothing here passes or fails.
+//!
+//! `cargo bench --bench responsive -- every-key` is meant for an optimized build, and runs only if it is named. It times
+//! each key, menu item and `:show` of the lab in long runs. All times are the processor time of the screen's thread.
 
 #![allow(
     clippy::unwrap_used,
@@ -11,16 +14,22 @@
     reason = "a benchmark prints its results and may panic"
 )]
 
+#[path = "../tests/common/stopwatch.rs"]
+mod stopwatch;
+
 use ratatui::buffer::Buffer;
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::layout::Rect;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use stopwatch::Stopwatch;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::i18n::Language;
 use synod::lesson::{Page, library};
 use synod::session::Session;
+use synod::session::show::VIEW_NAMES;
 use synod::storage::settings::Settings;
-use synod::tui::app::{State, address, update, view};
+use synod::tui::app::screens::Screen;
+use synod::tui::app::{State, address, bindings, update, view};
 use synod::tui::home::navigation;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 use synod::tui::{lab, lesson, practice};
@@ -35,9 +44,13 @@ const MAX_KEYS_PER_TASK: usize = 30;
 
 fn main() {
     let only = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
+    if only.as_deref() == Some("every-key") {
+        return every_key();
+    }
+
     let measure = |name: &str, play: fn(&mut Player)| {
         if only.as_ref().is_none_or(|only| only == name) {
-            let mut player = Player { state: home(), place: String::new(), times: Vec::new() };
+            let mut player = Player::new();
             play(&mut player);
             player.report(name);
         }
@@ -67,16 +80,72 @@ fn labs(player: &mut Player) {
     }
 }
 
-/// Five Raft nodes that have committed 200 writes.
-fn long_run(player: &mut Player) {
-    let mut script = String::from("cluster raft nodes=5\ntimeout n1\nsettle\n");
-    for number in 1..=200 {
-        script += &format!("write n1 x={number}\nsettle\n");
+/// Five nodes that have committed some writes. Before each, the commands of `prepare` run for its number.
+fn after_writes(protocol: &str, writes: usize, prepare: fn(usize) -> String) -> Session {
+    let mut script = format!("cluster {protocol} nodes=5\n");
+    for number in 0..writes {
+        let node = if protocol == "raft" { "leader" } else { "n1" };
+        script += &format!("{}write {node} k{number}={number}\nsettle\n", prepare(number));
     }
 
+    let (session, stop) = Session::from_script(&script).unwrap();
+    assert!(stop.is_none(), "{stop:?}");
+    session
+}
+
+/// The commands by which the Raft nodes are elected in turn.
+fn election(number: usize) -> String {
+    format!("timeout n{}\nsettle\n", number % 5 + 1)
+}
+
+fn first_election(number: usize) -> String {
+    if number == 0 { election(0) } else { String::new() }
+}
+
+fn long_run(player: &mut Player) {
     player.restart("long run");
-    lab::update::open_session(&mut player.state, Session::from_script(&script).unwrap().0, None);
+    lab::update::open_session(&mut player.state, after_writes("raft", 200, first_election), None);
     use_lab(player);
+}
+
+fn every_key() {
+    for writes in [100, 1_000] {
+        time_every_key(&format!("Raft, {writes} writes"), &after_writes("raft", writes, first_election));
+        time_every_key(
+            &format!("Multi-Paxos, {writes} writes"),
+            &after_writes("multi-paxos", writes, |_| String::new()),
+        );
+    }
+    time_every_key("Raft, 1000 elections", &after_writes("raft", 1_000, election));
+}
+
+/// Times each key of the lab, each key of the menu that it opens, and each view. All begin at the end of the run, and
+/// are followed by a step back and a step forward.
+fn time_every_key(name: &str, run: &Session) {
+    let mut player = Player::new();
+    for (key, label) in lab::keys::all() {
+        player.open_copy(label, run);
+        player.key(key);
+
+        let has_menu = matches!(player.state.screens.top(), Screen::Overlay(_));
+        let menu_keys = ('!'..='~').map(KeyCode::Char).chain([KeyCode::Enter]).map(KeyEvent::from);
+        let menu_keys: Vec<_> =
+            menu_keys.filter(|key| has_menu && bindings::binding(&player.state, *key).is_some()).collect();
+        player.press("←→");
+
+        for menu_key in menu_keys {
+            player.open_copy(&format!("{label} {}", menu_key.code), run);
+            player.key(key);
+            player.key(menu_key);
+            player.press("←→");
+        }
+    }
+
+    for view in VIEW_NAMES {
+        player.open_copy(&format!(":show {view}"), run);
+        player.press(&format!(":show {view}\r\x1b"));
+    }
+    player.report(name);
 }
 
 fn use_lab(player: &mut Player) {
@@ -151,6 +220,10 @@ struct Player {
 }
 
 impl Player {
+    fn new() -> Player {
+        Player { state: home(), place: String::new(), times: Vec::new() }
+    }
+
     fn restart(&mut self, place: &str) {
         self.state = home();
         self.place = place.into();
@@ -159,6 +232,13 @@ impl Player {
     fn open_lab(&mut self, setup: Setup) {
         self.restart(setup.profile().name);
         self.time("open", |state| lab::update::open_session(state, Session::new(setup).unwrap(), None));
+    }
+
+    /// Opens a lab with a copy of a run, without timing that.
+    fn open_copy(&mut self, place: &str, run: &Session) {
+        self.restart(place);
+        lab::update::open_session(&mut self.state, run.past(run.history().cursor()), None);
+        view::render(&mut self.state, &mut Buffer::empty(SCREEN));
     }
 
     fn press(&mut self, keys: &str) {
@@ -190,10 +270,10 @@ impl Player {
 
     /// Times a change of the state and the frame after it.
     fn time(&mut self, what: &str, change: impl FnOnce(&mut State)) {
-        let start = Instant::now();
+        let stopwatch = Stopwatch::start();
         change(&mut self.state);
         view::render(&mut self.state, &mut Buffer::empty(SCREEN));
-        self.times.push((start.elapsed(), format!("{}: {what}", self.place)));
+        self.times.push((stopwatch.used(), format!("{}: {what}", self.place)));
     }
 
     fn report(mut self, name: &str) {
