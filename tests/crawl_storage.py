@@ -13,17 +13,16 @@ from reader import ESCAPE, MAX_REPEATS, ROOT, Reader
 PROGRESS = "synod/progress.toml"
 END_OF_PROGRESS = "# The end. Without this line, the file counts as cut off.\n"
 
-# Takes all of the storage but some characters, as another page of the same site can.
-FILL = """((spare) => {
-  let length = 0;
-  for (let more = 1 << 24; more; more >>= 1) {
+# Takes all the room in the storage, as another page of the same site can. Only the small pieces share a key, which is quicker.
+FILL = """(() => {
+  for (let size = 1 << 22; size; size >>= 1) {
+    const key = size > 4096 ? `other-${size}` : "other";
     try {
-      localStorage.setItem("other", " ".repeat(length + more));
-      length += more;
+      localStorage.setItem(key, (localStorage.getItem(key) ?? "") + " ".repeat(size));
     } catch {}
   }
-  localStorage.setItem("other", " ".repeat(length - spare));
-})"""
+})()"""
+MAKE_ROOM = "localStorage.removeItem(`other-${1 << 22}`)"
 
 
 def stored(reader: Reader) -> dict[str, str]:
@@ -41,8 +40,8 @@ def store(reader: Reader, items: dict[str, str], seed: int = 0) -> None:
     reader.browser.run(f"localStorage.clear(), {json.dumps(shuffled)}.forEach((item) => localStorage.setItem(...item))")
 
 
-def fill(reader: Reader, spare: int = 0) -> None:
-    reader.browser.run(f"{FILL}({spare})")
+def fill(reader: Reader) -> None:
+    reader.browser.run(FILL)
 
 
 def progress_with(lesson: str) -> str:
@@ -216,7 +215,7 @@ def two_tabs_without_room(reader: Reader) -> None:
         # The second tab takes the number of the first one's run, before that can be stored.
         switch_to(2)
         go_to(reader, "lab=cluster+raft+nodes=3+seed=2%0Afire+n1+election")
-        reader.browser.run("localStorage.removeItem('other'), dispatchEvent(new KeyboardEvent('keydown', { key: ' ' }))")
+        reader.browser.run(MAKE_ROOM + ", dispatchEvent(new KeyboardEvent('keydown', { key: ' ' }))")
         until(lambda: is_finished("one-server", stored(reader)[PROGRESS]), "the lesson is not stored when there is room")
 
         switch_to(1)
@@ -259,7 +258,7 @@ def making_room(reader: Reader) -> None:
     reader.reads("progress will be lost")
     assert runs(reader) == kept
     go_home(reader)
-    reader.browser.run("localStorage.removeItem('other')")
+    reader.browser.run(MAKE_ROOM)
     reader.reload()
 
 
