@@ -1,14 +1,15 @@
 //! Handles the mouse.
 //!
 //! In a menu, pointing at an item selects it, which shows its description, and one click opens it. In the picture of the
-//! lab, the first click selects and the second one opens.
+//! lab, the first click selects and the second one opens, if there is anything to open.
 
 use super::{cancel_offer, interrupt_command, perform};
 use crate::tui::action::{Action, LinkChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::binding;
 use crate::tui::app::screens::Screen;
-use crate::tui::lab::{self, overlay::Overlay};
+use crate::tui::lab::pane::{Pane, Target};
+use crate::tui::lab::{self, Lab, overlay::Overlay};
 use crate::tui::terminal::{KeyCode, MouseButton, MouseEvent, MouseEventKind};
 
 /// A click performs the key whose label it hits, or selects what it hits.
@@ -59,12 +60,8 @@ fn press(state: &mut State, code: KeyCode) {
 
 /// Performs a click. In the lab, the second click on the same thing opens it, like `enter`.
 fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiCommand) {
-    let selects = matches!(
-        command,
-        UiCommand::Action(Action::Select(_, Some(_)) | Action::Link(LinkChoice::Link { .. }))
-    );
     let is_repeated = previous_click.as_ref() == Some(&command);
-    if selects && is_repeated && state.screens.lab().is_some() {
+    if is_repeated && state.screens.lab().is_some_and(|lab| enter_acts_on(&command, lab)) {
         return press(state, KeyCode::Enter);
     }
 
@@ -82,6 +79,21 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
     }
     perform(state, command.clone());
     state.clicked = Some(command);
+}
+
+/// Whether `enter` acts on what this command has selected. Otherwise it would deliver some message.
+fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
+    match *command {
+        UiCommand::Action(Action::Link(LinkChoice::Link { .. })) => true,
+        UiCommand::Action(Action::Select(pane, Some(target))) => match target {
+            Target::Message(id) => lab.in_flight(id).is_some_and(|flight| lab.is_reachable(flight)),
+            Target::Timer(..) => lab.selection.event == Some(target),
+            Target::Moment(_) => pane == Pane::Next,
+            Target::Related(_) | Target::Code(_) | Target::Prospect(_) => true,
+            Target::Node(_) | Target::Entry(..) | Target::Branch(_) | Target::Heading(_) => false,
+        },
+        _ => false,
+    }
 }
 
 /// Selects the menu item under the pointer.

@@ -4,12 +4,13 @@ use crate::screen::app::touch::open;
 use crate::screen::controls::lab::click;
 use crate::screen::driver::{menu, press};
 use crate::screen::harness::{App, home_lab, is_cut, lab, render, screen};
-use crossterm::event::{KeyModifiers, MouseEvent, MouseEventKind};
+use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use synod::diagram::areas::Area;
 use synod::i18n::Language;
-use synod::tui::action::UiCommand;
+use synod::tui::action::{Action, UiCommand};
 use synod::tui::app::toolbar::Toolbar;
 use synod::tui::app::{State, address, update};
+use synod::tui::lab::pane::Target;
 
 const LAPTOP: (u16, u16) = (136, 36);
 const SIZES: [(u16, u16); 3] = [(40, 12), (80, 24), LAPTOP];
@@ -139,4 +140,38 @@ fn a_click_on_a_featured_bug_shows_it_failing() {
     let shown = screen(&mut app, LAPTOP);
     assert!(shown.lines().next().unwrap().contains("Vote without comparing logs"), "{shown}");
     assert!(lab(&app).clock.playing && app.screens.overlay().is_none());
+}
+
+#[test]
+fn a_second_click_delivers_only_the_message_that_it_hits() {
+    let start = || {
+        let mut app = home_lab("raft", "t `:cut n1>n3` enter");
+        app.size = LAPTOP;
+        render(&mut app);
+        app
+    };
+    let hit_map = std::mem::take(&mut start().hit_map);
+    let (mut clicked, mut deliveries) = (Vec::new(), 0);
+
+    for (Area { column, row, .. }, command) in hit_map.regions.clone() {
+        let Some(UiCommand::Action(Action::Select(_, Some(target)))) = command else { continue };
+        if hit_map.at(column, row) != command.as_ref() || clicked.contains(&target) {
+            continue;
+        }
+        clicked.push(target);
+
+        let mut app = start();
+        let step = lab(&app).facts.step;
+        for _ in 0..2 {
+            let kind = MouseEventKind::Down(MouseButton::Left);
+            update::mouse(&mut app, MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE });
+        }
+        if lab(&app).facts.step != step {
+            assert!(matches!(target, Target::Message(id) if lab(&app).in_flight(id).is_none()), "{target:?}");
+            deliveries += 1;
+        }
+    }
+
+    assert!(clicked.iter().any(|target| matches!(target, Target::Node(_))), "{clicked:?}");
+    assert_eq!(deliveries, 3, "n1 asks four nodes for their votes, and one link is cut");
 }
