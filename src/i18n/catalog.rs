@@ -6,9 +6,9 @@
 //! An entry is a single text or a *wording*: a group of named texts about one thing, such as the `outcome` and the
 //! `cause` of a rule. The key of such a part is that of its wording, a dot, and the name of the part.
 
-use super::Language;
 use super::template::{self, Format};
 use super::wording::{self, Entry, Source};
+use super::{Language, touch};
 use crate::model::Field;
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
@@ -103,7 +103,7 @@ impl MessageCatalog {
                 entries.insert(name, entry);
             }
         }
-        entries
+        if self.language.is_touch() { touch::reworded(entries, self).collect() } else { entries }
     }
 
     /// The entry with exactly this key. A section such as `message.multi-paxos` falls back to `message.paxos`.

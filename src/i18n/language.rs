@@ -75,12 +75,13 @@ fn intern_lesson_only(code: &str) -> Option<usize> {
     Some(codes.len() - 1)
 }
 
-/// A language, together with the level of detail that `--words` selects.
+/// A language, together with the level of detail that `--words` selects, and with whether its texts are for a touch screen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Language {
     /// An index into `CODES`; higher ones are languages that only lessons use.
     index: u8,
     detailed: bool,
+    touch: bool,
 }
 
 #[allow(non_upper_case_globals, reason = "they read like variants")]
@@ -91,7 +92,7 @@ impl Language {
     pub const Zh: Language = Language::at(1);
 
     const fn at(index: u8) -> Language {
-        Language { index, detailed: false }
+        Language { index, detailed: false, touch: false }
     }
 
     /// The same language at the detailed level (`--words field`) or the default level (`--words plain`).
@@ -102,6 +103,26 @@ impl Language {
     /// Whether texts include message fields, compared values and citations.
     pub fn is_detailed(self) -> bool {
         self.detailed
+    }
+
+    /// The same language for a touch screen, whose texts name buttons, or for a keyboard.
+    pub fn with_touch(self, touch: bool) -> Language {
+        Language { touch, ..self }
+    }
+
+    /// Whether texts name buttons instead of keys.
+    pub fn is_touch(self) -> bool {
+        self.touch
+    }
+
+    /// The language alone: at the default level of detail, and for a keyboard.
+    pub(crate) fn base(self) -> Language {
+        Language::at(self.index)
+    }
+
+    /// Another language, at the same level of detail and for the same kind of screen.
+    pub(crate) fn switched_to(self, other: Language) -> Language {
+        Language { index: other.index, ..self }
     }
 
     /// The languages that have a catalog.
@@ -156,16 +177,16 @@ impl Language {
     /// The next language with a catalog, at the same level of detail. The first follows the last.
     pub fn next(self) -> Language {
         let next = Language::all().nth(usize::from(self.index) + 1).unwrap_or_default();
-        next.with_detail(self.detailed)
+        self.switched_to(next)
     }
 
     /// The catalog of this language, or of the nearest one that has a catalog.
     pub fn catalog(self) -> &'static MessageCatalog {
-        // Each language has a catalog for each of the two levels of detail.
-        const COUNT: usize = 2 * (CODES.len() + MAX_LESSON_ONLY);
+        // Each language has a catalog for each of the two levels of detail and the two kinds of screen.
+        const COUNT: usize = 4 * (CODES.len() + MAX_LESSON_ONLY);
         static CATALOGS: [OnceLock<MessageCatalog>; COUNT] = [const { OnceLock::new() }; COUNT];
 
-        let slot = 2 * usize::from(self.index) + usize::from(self.detailed);
+        let slot = 4 * usize::from(self.index) + 2 * usize::from(self.touch) + usize::from(self.detailed);
         CATALOGS[slot].get_or_init(|| {
             let nearest =
                 if self.has_catalog() { self } else { Language::find(self.code()).unwrap_or_default() };

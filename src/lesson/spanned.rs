@@ -29,7 +29,7 @@ impl<T> Translated<T> {
     /// The value in this language, without a fallback.
     pub fn own(&self, language: Language) -> Option<&T> {
         // A lesson has one text for all levels of detail.
-        let language = language.with_detail(false);
+        let language = language.base();
         self.all().find(|(known, _)| *known == language).map(|(_, value)| value)
     }
 

@@ -17,6 +17,7 @@ pub const WRITTEN: &[&str] = &[
     "failure",
     "field",
     "pane",
+    "phone",
     "lab",
     "lanes",
     "trail",

@@ -40,6 +40,7 @@ pub fn open(state: &mut State, fragment: &str) -> Option<Value> {
         return None;
     };
 
+    let rest = address::without_full_stop(rest);
     let (packed, place) = rest.split_once('/').unwrap_or((rest, ""));
     let error = unpack(packed).and_then(|bytes| address::open_link(state, &bytes, place)).err()?;
     Some(dialog(state, "browser.bad-link", &state.catalog().format(&error.what)))

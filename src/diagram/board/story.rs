@@ -16,7 +16,7 @@ pub(crate) struct Phrase(pub Vec<(Language, String)>);
 
 impl Phrase {
     pub fn get(&self, catalog: &MessageCatalog) -> &str {
-        let wanted = catalog.language.with_detail(false);
+        let wanted = catalog.language.base();
         let own = self.0.iter().find(|(language, _)| *language == wanted);
         own.or(self.0.first()).map_or("", |(_, text)| text)
     }

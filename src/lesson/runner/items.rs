@@ -183,7 +183,7 @@ impl Runner {
     /// The label with this catalog key, followed by a space except in Chinese.
     fn option_label(&self, key: &str) -> Span {
         let label = self.language.catalog().get(key).trim_end();
-        let is_chinese = self.language.with_detail(false) == Language::Zh;
+        let is_chinese = self.language.base() == Language::Zh;
         if is_chinese { Span::plain(label) } else { Span::plain(format!("{label} ")) }
     }
 

@@ -6,7 +6,7 @@ use super::screens::Screen;
 use super::{State, own_lesson, store};
 use crate::lesson::file::Fault;
 use crate::lesson::{Lesson, groups, lesson, library};
-use crate::model::Diagnostic;
+use crate::model::{Diagnostic, UiText};
 use crate::practice::rules;
 use crate::session::migrate::migrate;
 use crate::tradeoffs::question;
@@ -81,6 +81,8 @@ pub fn to_share(state: &State) -> Result<String, Diagnostic> {
         TRACE => Err(Diagnostic::plain("browser.no-trace-link")),
         _ if own_lesson::is_open(state) => Ok(OWN_LESSON.into()),
         _ if state.screens.lesson().is_some() => Ok(address.strip_suffix(IN_LAB).unwrap_or(&address).into()),
+        // A full stop after the link must not become a part of the last command.
+        _ if address.starts_with(LAB_PREFIX) => Ok(address + "\n"),
         _ => Ok(address),
     }
 }
@@ -129,6 +131,7 @@ fn of_lab(lab: &Lab) -> String {
 
 /// Opens an address. An invalid one opens the home screen with a message.
 pub fn open(state: &mut State, address: &str) {
+    let address = without_full_stop(address);
     if of(state) == address {
         return;
     }
@@ -136,6 +139,18 @@ pub fn open(state: &mut State, address: &str) {
     if let Err(error) = open_from_home(state, address) {
         state.notice = Some(error.what);
     }
+}
+
+/// An address without the full stop of the sentence that its link ended. A script keeps one that ends a value or a caption.
+pub fn without_full_stop(address: &str) -> &str {
+    let Some(shorter) = address.strip_suffix(['.', '。']) else { return address };
+    let script = address.strip_prefix(LAB_PREFIX).filter(|_| !shorter.ends_with(WATCHED));
+    if script.is_some_and(runs_to_its_end) { address } else { shorter }
+}
+
+fn runs_to_its_end(script: &str) -> bool {
+    let (script, _) = migrate(script);
+    lab::captions::Captions::of_script(&script).is_ok_and(|(_, stop, _)| stop.is_none())
 }
 
 /// Opens an address while nothing else is open.
@@ -235,7 +250,13 @@ pub(super) fn open_own(state: &mut State, lesson: Lesson, place: &str) -> Result
 fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(), Fault> {
     let (task_id, suffix) = place.split_at(place.find('/').unwrap_or(place.len()));
     let (lesson, task) = library::with_task(lesson, task_id);
-    let Some(task) = task else { return lesson_screen::update::open(state, lesson, None) };
+    let Some(task) = task else {
+        lesson_screen::update::open(state, lesson, None)?;
+        if !task_id.is_empty() {
+            state.notice = Some(UiText::plain("browser.no-mission").with("name", task_id.to_string()));
+        }
+        return Ok(());
+    };
 
     let task_id = lesson.tasks[task].id.get_ref().clone();
     let is_mission = lesson.mission(task).is_some();

@@ -13,7 +13,7 @@ use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LabLayout;
 use crate::tui::lab::{Lab, footer, marks};
 use crate::tui::list::{step_clamped, step_of};
-use crate::tui::terminal::KeyCode;
+use crate::tui::terminal::{IN_BROWSER, KeyCode};
 use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::paint::{HelpRow, Painter, widest};
 use ratatui::layout::{Rect, Size};
@@ -60,7 +60,7 @@ pub fn page_count(state: &State) -> usize {
 pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
     let catalog = state.catalog();
     if let Screen::Lab(lab) = state.screens.below_help() {
-        return footer::help_rows(state, lab, catalog, false);
+        return lab_rows(state, lab, false);
     }
 
     let mut described_keys = Vec::new();
@@ -78,7 +78,20 @@ pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
         let (labels, commands): (Vec<String>, Vec<UiCommand>) = keys.into_iter().unzip();
         rows.push(HelpRow { label: labels.join(" "), description, command: commands.into_iter().next() });
     }
+    rows.extend(toolbar_row(state));
     rows
+}
+
+fn lab_rows(state: &State, lab: &Lab, is_short: bool) -> Vec<HelpRow> {
+    let mut rows = footer::help_rows(state, lab, state.catalog(), is_short);
+    rows.extend(toolbar_row(state));
+    rows
+}
+
+/// The key that leads to the toolbar of a web page. The page handles it itself.
+fn toolbar_row(state: &State) -> Option<HelpRow> {
+    let description = state.catalog().get("browser.to-buttons").into();
+    IN_BROWSER.then(|| HelpRow { label: "shift-tab".into(), description, command: None })
 }
 
 /// Rows that belong together. The first one is their heading, unless the help has no other section.
@@ -174,7 +187,7 @@ fn lesson_pages(state: &State, room: Size) -> Vec<Page> {
 /// The lab has many keys. So that its first page has them all, it takes two columns and short descriptions as needed.
 fn lab_pages(state: &State, lab: &Lab, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool, is_short: bool| {
-        let mut left = sections_of(footer::help_rows(state, lab, state.catalog(), is_short));
+        let mut left = sections_of(lab_rows(state, lab, is_short));
         let [nodes, messages] = marks::help_sections(state.theme, state.catalog());
         if !has_two_columns {
             left.extend([nodes, messages]);

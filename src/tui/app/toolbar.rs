@@ -9,6 +9,7 @@ use super::screens::Screen;
 use crate::tui::action::{MenuKind, UiCommand};
 use crate::tui::lab::keys::LabAction;
 use crate::tui::lab::overlay::Overlay;
+use crate::tui::lab::pane::Pane;
 use crate::tui::lab::view;
 use crate::tui::lesson::touch::next_button;
 use crate::tui::widgets::touch::{Item, Look};
@@ -23,6 +24,8 @@ pub struct Toolbar {
     pub middle: Vec<Item>,
     /// The screen's other actions.
     pub right: Vec<Item>,
+    /// Whether `shift-tab` moves the keyboard's focus here, because it has nothing to go back to among the cells.
+    pub is_before_focus: bool,
 }
 
 impl Toolbar {
@@ -42,7 +45,13 @@ impl Toolbar {
             left.push(view::touch::offer_button(lab, catalog).unwrap_or(deliver));
             left.push(view::touch::button(lab, LabAction::Drop, catalog.get("keys.drop")));
         }
-        Toolbar { left, middle: back_and_forward(state), right: other_actions(state) }
+
+        let is_before_focus = match state.screens.top() {
+            Screen::Overlay(_) => false,
+            Screen::Lab(lab) => lab.panes.focus() == Pane::Next && lab.panes.side().is_none(),
+            _ => true,
+        };
+        Toolbar { left, middle: back_and_forward(state), right: other_actions(state), is_before_focus }
     }
 
     /// The enabled button with this name.

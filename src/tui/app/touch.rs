@@ -10,7 +10,7 @@ use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::{marks, view};
 use crate::tui::widgets::paint::Painter;
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized, text};
+use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
 use crate::tui::{home, lesson, practice, tradeoffs};
 use ratatui::buffer::Buffer;
 
@@ -33,6 +33,10 @@ const OTHER_KEYS: [(&str, &str); 13] = [
 
 /// The text and the buttons of the current screen.
 pub fn panel(state: &State) -> Panel {
+    Panel { more_below: state.catalog().get("browser.more-below").into(), ..top_panel(state) }
+}
+
+fn top_panel(state: &State) -> Panel {
     let catalog = state.catalog();
     let context = state.screens.lab().map(|lab| Context { theme: state.theme, catalog, lab });
     let mut panel = match (state.screens.top(), context) {
@@ -49,7 +53,7 @@ pub fn panel(state: &State) -> Panel {
 
     panel.more = Some(Item::button("more", catalog.get("browser.more"), [UiCommand::Help]));
     if let Some(notice) = state.notice.as_ref().or(state.unsaved_warning()) {
-        panel.notice = Some(Item::text(Look::Warning, text::reworded(notice, catalog)));
+        panel.notice = Some(Item::text(Look::Warning, catalog.format(notice)));
     }
     panel
 }

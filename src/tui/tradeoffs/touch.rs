@@ -37,12 +37,16 @@ pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
         };
         Item::text(look, paragraph.whole())
     }));
-    panel.body.extend([
-        vec![button("options", "tradeoffs.key-options", 'o'), button("remove", "tradeoffs.key-remove", 'd')],
-        vec![button("lesson", "tradeoffs.key-lesson", 'l'), button("reset", "tradeoffs.key-reset", 'R')],
+    panel.body.push(vec![
+        button("remove", "tradeoffs.key-remove", 'd'),
+        button("reset", "tradeoffs.key-reset", 'R'),
+        button("lesson", "tradeoffs.key-lesson", 'l'),
     ]);
 
+    let options = ["browser.upper-options", "browser.lower-options"][screen.design];
+    let design = screen.question.design_names(&screen.experiment, catalog)[screen.design].clone();
     panel.controls = vec![
+        vec![Item { note: design, ..button("options", options, 'o') }],
         vec![
             button("crash", "tradeoffs.key-kill", 'k'),
             button("restart", "tradeoffs.restart", 'r'),

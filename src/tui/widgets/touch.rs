@@ -14,7 +14,7 @@ use crate::lesson::markup::{Block, Span};
 use crate::tui::action::{Binding, UiCommand};
 use serde::{Serialize, Serializer};
 
-pub(crate) mod text;
+pub mod text;
 
 /// Everything that a touch screen shows. The sketch above says where each part goes.
 #[derive(Debug, Default, Serialize)]
@@ -39,6 +39,8 @@ pub struct Panel {
     pub needs_typing: bool,
     /// Rows of items.
     pub body: Vec<Vec<Item>>,
+    /// What the host shows while a button of the body is below its edge.
+    pub more_below: String,
     pub notice: Option<Item>,
     /// Rows of buttons at the bottom.
     pub controls: Vec<Vec<Item>>,

@@ -12,6 +12,7 @@ use crate::model::UiText;
 use crate::model::text::join;
 use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
+use crate::tui::lab::keys::{LabAction, action_label};
 use crate::tui::list::{self, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
@@ -143,6 +144,10 @@ impl Menu {
     /// Opens a menu with the items that the lab has now.
     pub fn new(kind: MenuKind, lab: &Lab, language: Language) -> Menu {
         let mut items = items_of(kind, lab);
+        if language.is_touch() {
+            let mouse = action_label(lab, LabAction::Mouse);
+            items.retain(|item| item.label != mouse);
+        }
         let main_items = items.len();
         if kind == MenuKind::Palette {
             items.extend(palette::other_items(lab));

@@ -7,18 +7,18 @@ use crate::diagram::Diagram;
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::{Block, Span, Style};
 use crate::lesson::sheet::{Click, SheetItem, Tone};
-use crate::model::UiText;
 use crate::tui::action::UiCommand;
 use crate::tui::theme::{Theme, UNICODE};
 
 /// The label of each key that a text can name, and the catalog key of the text on its button.
-const BUTTONS: [(&str, &str); 19] = [
+const BUTTONS: [(&str, &str); 30] = [
     // Moving on, going back and selecting.
     ("space", "browser.deliver"),
     ("enter", "browser.send"),
     ("→", "keys.phase"),
     ("←", "keys.back"),
     ("u", "keys.back"),
+    ("R", "keys.rewind"),
     ("↓", "keys.choose"),
     ("↑", "keys.choose"),
     ("p", "keys.play"),
@@ -32,31 +32,33 @@ const BUTTONS: [(&str, &str); 19] = [
     // Asking for help.
     ("H", "keys.hint"),
     ("w", "keys.why"),
+    ("?", "browser.more"),
+    ("i", "browser.to-fields"),
     // The lab, its views and its bugs.
     ("tab", "browser.to-lab"),
     ("v", "browser.to-views"),
+    ("s", "sequence.title"),
+    ("a", "browser.to-algorithm"),
     ("tab b", "keys.break"),
+    ("tab tab", "browser.to-lab"),
+    ("tab v", "browser.to-views"),
+    ("tab n", "browser.to-change"),
+    ("tab /", "browser.to-search"),
+    ("tab :", "browser.to-line"),
+    ("tab f", "browser.to-palette"),
 ];
 
 /// Like [`BUTTONS`], for the keys that only the lab has or that mean something else there.
-const LAB_BUTTONS: [(&str, &str); 10] = [
+const LAB_BUTTONS: [(&str, &str); 8] = [
     ("u", "keys.undo"),
-    ("R", "keys.rewind"),
     ("esc", "keys.to-lesson"),
     ("←", "browser.to-back"),
-    ("s", "sequence.title"),
     ("space", "keys.step"),
     ("→", "keys.phase"),
     ("N", "footer.new-run"),
     ("g", "keys.watch"),
     ("b", "browser.to-break"),
 ];
-
-/// A text that names keys in plain words has a variant with the suffix `-touch`, which names buttons.
-pub fn reworded(text: &UiText, catalog: &MessageCatalog) -> String {
-    let variant = format!("{}-touch", text.key);
-    if catalog.has(&variant) { catalog.fill(&variant, &text.values) } else { catalog.format(text) }
-}
 
 /// The label of the button that does what a key does. A digit selects a node.
 pub fn button_label(key: &str, catalog: &MessageCatalog) -> String {

@@ -114,3 +114,41 @@ fn a_chapter_or_the_course_opens_at_its_first_unfinished_lesson() {
         assert_eq!(address::of(&state), lesson);
     }
 }
+
+#[test]
+fn a_link_to_a_mission_that_does_not_exist_says_so() {
+    let folder = tempdir().unwrap();
+    for (link, is_wrong) in [("raft-commit/bothsides", true), ("raft-commit/", false), ("raft-commit", false)]
+    {
+        let mut state = home(&folder);
+        address::open(&mut state, link);
+        let notice = state.notice.as_ref().map(|notice| state.catalog().format(notice));
+        assert_eq!(
+            notice.is_some_and(|text| text.contains("no mission named “bothsides”")),
+            is_wrong,
+            "{link}"
+        );
+        assert_eq!(address::of(&state), "raft-commit");
+    }
+}
+
+#[test]
+fn a_full_stop_after_a_link_is_ignored_unless_it_belongs_to_the_run() {
+    let folder = tempdir().unwrap();
+    let opened = |link: &str| {
+        let mut state = home(&folder);
+        address::open(&mut state, link);
+        assert_eq!(state.notice, None, "{link}");
+        state
+    };
+
+    let request = "lab=cluster paxos nodes=3\nrequest n1 A";
+    let shared = address::to_share(&opened(request)).unwrap();
+    let run = "lab=cluster raft nodes=3\nfire n1 election";
+    for link in ["quorum", "raft-commit/both-sides", "wait-or-not", "find", run, &shared] {
+        for full_stop in [".", "。"] {
+            assert_eq!(address::of(&opened(&format!("{link}{full_stop}"))), address::of(&opened(link)));
+        }
+    }
+    assert!(address::of(&opened(&format!("{request}."))).ends_with("A."));
+}

@@ -9,5 +9,6 @@ mod practice;
 mod text_layout;
 mod themes;
 pub mod touch;
+mod touch_texts;
 mod tradeoffs;
 mod widgets;

@@ -218,6 +218,7 @@ fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
 fn taps_undo_and_show_the_old_future() {
     let mut app = home_lab("raft", "");
     tap(&mut app, &["phase", "phase", "new-run", "[Start over]", "back", "back", "crash"]);
+    app.language = app.language.with_touch(true);
     assert!(text(&panel(&app).notice.unwrap()).contains("tap “Switch to main”"));
     tap(&mut app, &["switch"]);
     assert_eq!(place(&app), place(&home_lab("raft", "→ →")));
