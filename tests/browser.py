@@ -25,6 +25,7 @@ from typing import Any
 
 DESK, PHONE, PROJECTOR, PAPER = (1200, 800), (390, 844), (1280, 720), (680, 990)
 LAPTOP = (1366, 768)
+PAUSE = 1.0  # seconds between two clicks or taps that are not a double one
 # Turns through all slides of the open lesson, and returns what is wrong with them.
 SLIDE_FAULTS = """(() => {
   const faults = [], box = element => element.getBoundingClientRect();
@@ -62,6 +63,8 @@ FLAGS = [
 
 class Browser:
     """Chromium, driven over chromedriver's own protocol."""
+
+    last_press = 0.0
 
     def __init__(self, driver: subprocess.Popen[str], folder: str) -> None:
         assert driver.stdout
@@ -111,9 +114,15 @@ class Browser:
         self.tell("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=scale, mobile=touch)
         self.tell("Emulation.setTouchEmulationEnabled", enabled=touch)
 
-    def tap(self, x: float, y: float) -> None:
-        self.tell("Input.dispatchTouchEvent", type="touchStart", touchPoints=[{"x": x, "y": y}])
-        self.tell("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
+    def time_of_press(self, after: float) -> float:
+        """The time that a click or a tap reports, so many seconds after the last. A page tells double presses by it."""
+        self.last_press = self.last_press + after if after < PAUSE else max(self.last_press + after, time.time())
+        return self.last_press
+
+    def tap(self, x: float, y: float, after: float = PAUSE) -> None:
+        timestamp = self.time_of_press(after)
+        self.tell("Input.dispatchTouchEvent", type="touchStart", touchPoints=[{"x": x, "y": y}], timestamp=timestamp)
+        self.tell("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[], timestamp=timestamp)
 
     def press(self, *keys: str) -> None:
         """Presses keys, as a person does: the browser decides who hears them."""

@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator
 from typing import TypedDict
 
-from browser import DESK, PHONE, Browser, until
+from browser import DESK, PAUSE, PHONE, Browser, until
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 ENTER, ESCAPE = "\ue007", "\ue00c"
@@ -114,12 +114,13 @@ class Reader:
     def point_at(self, x: float, y: float) -> None:
         self.browser.tell("Input.dispatchMouseEvent", type="mouseMoved", x=x, y=y)
 
-    def click_at(self, x: float, y: float) -> None:
+    def click_at(self, x: float, y: float, after: float = PAUSE) -> None:
         """Clicks, and waits until the page has handled it."""
         self.browser.run("window.isClicked = false, addEventListener('mouseup', () => (isClicked = true), { once: true })")
         self.point_at(x, y)
+        timestamp = self.browser.time_of_press(after)
         for kind in ["mousePressed", "mouseReleased"]:
-            self.browser.tell("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1)
+            self.browser.tell("Input.dispatchMouseEvent", type=kind, x=x, y=y, button="left", clickCount=1, timestamp=timestamp)
         until(lambda: self.browser.run("isClicked"), "the click does not arrive")
 
     def click(self, *texts: str) -> None:
@@ -205,8 +206,8 @@ class Thumb:
         """The first enabled button whose name matches, trying the patterns in order."""
         return next((name for pattern in patterns for name in sorted(self.now["buttons"]) if re.fullmatch(pattern, name)), None)
 
-    def touch(self, place: tuple[float, float]) -> None:
-        self.browser.tap(*place)
+    def touch(self, place: tuple[float, float], after: float = PAUSE) -> None:
+        self.browser.tap(*place, after)
         self.taps += 1
         until(lambda: self.look()["taps"] == self.taps, lambda: f"the tap had no effect on {self.now['page']}")
 

@@ -8,8 +8,10 @@ const PLACEHOLDER = "\u200b";
 const CTRL_KEYS = "p", CTRL_KEYS_WHILE_TYPING = [..."abdefhkuy", "ArrowLeft", "ArrowRight", "Backspace", "Delete"];
 /** How far a finger may move during a tap, in pixels. */
 const TAP = 10;
-/** The swipe distance that equals one notch of the wheel, in pixels. */
+/** The distance of a swipe, on the screen or on a trackpad, that equals one notch of the wheel, in pixels. */
 const NOTCH = 24;
+/** How close the two presses of a double click or a double tap are at most. */
+const DOUBLE_PRESS = { milliseconds: 500, pixels: 24 };
 /** Whether the main pointer is a finger. */
 const TOUCH = matchMedia("(pointer: coarse)");
 
@@ -35,13 +37,29 @@ function press(event) {
   if (event.metaKey || isTyped || isOwn || dialog.open) return;
   const name = event.key === "Tab" && event.shiftKey ? "BackTab" : event.key, named = NAMED.indexOf(name);
   if (named < 0 && [...name].length > 1) return;
+
   // `AltGr` types characters.
-  const control = event.ctrlKey && !event.getModifierState("AltGraph");
-  const edits = program.cursor() >= 0 && CTRL_KEYS_WHILE_TYPING.includes(name);
-  if (control && !edits && !CTRL_KEYS.includes(name)) return;
+  const [control, alt] = [event.ctrlKey, event.altKey].map((isHeld) => isHeld && !event.getModifierState("AltGraph"));
+  // The browser keeps its shortcuts, apart from those that edit a text.
+  const isTyping = program.cursor() >= 0, edits = isTyping && CTRL_KEYS_WHILE_TYPING.includes(name);
+  if ((control && !edits && !CTRL_KEYS.includes(name)) || (alt && !isTyping)) return;
   event.preventDefault();
+
+  if (moveFocus(name)) return;
   const code = named < 0 ? /** @type {number} */ (name.codePointAt(0)) : FIRST_NAMED_KEY + named;
-  act(name, () => program.key(code, event.shiftKey, control, event.altKey && !event.getModifierState("AltGraph")));
+  act(name, () => program.key(code, event.shiftKey, control, alt));
+}
+
+/** Moves the focus to the toolbar or back to the cells. Returns whether the key does only that. @param {string} key */
+function moveFocus(key) {
+  const buttons = byId("toolbar");
+  if (buttons.contains(document.activeElement)) {
+    canvas.focus();
+    return key === "Escape";
+  }
+  if (key !== "BackTab" || !shownToolbar?.is_before_focus) return false;
+  /** @type {HTMLElement | null} */ (buttons.querySelector("button:enabled"))?.focus();
+  return true;
 }
 
 /** Passes the contents of the text field to synod. */
@@ -58,13 +76,35 @@ function cell({ clientX, clientY }) {
   return [Math.floor((clientX - left) * grid.dots / grid.wide), Math.floor((clientY - top) * grid.dots / grid.high)];
 }
 
+/** The last press that counted. */
+let lastPress = { target: "", time: -Infinity, x: 0, y: 0 };
+
+/**
+ * Whether a press is the second of a double click or tap, and hits something that has taken the place of its target.
+ * @param {MouseEvent} event @param {string} target what is there now
+ */
+function isStrayPress({ type, detail, timeStamp: time, clientX: x, clientY: y }, target) {
+  const isByKeyboard = type === "click" && detail === 0;
+  const isSecond = time - lastPress.time < DOUBLE_PRESS.milliseconds && Math.hypot(x - lastPress.x, y - lastPress.y) < DOUBLE_PRESS.pixels;
+  if (isSecond && !isByKeyboard && target !== lastPress.target) return true;
+  lastPress = { target, time, x, y };
+  return false;
+}
+
+/** Clicks on the cells. The keys in the footer replace each other as buttons do. @param {MouseEvent} event @param {boolean} isFinger */
+function clickCell(event, isFinger) {
+  const [column, row] = cell(event), isInFooter = !panel && row === grid.rows - 1;
+  const nearbyText = [-2, -1, 0, 1, 2].map((by) => shown[(row * grid.columns + column + by) * CELL]);
+  if (!isStrayPress(event, isInFooter ? `footer ${nearbyText}` : "cells")) act("click", () => program.click(column, row, isFinger));
+}
+
 /** Where a touch started, and how far it has scrolled. */
 const finger = { x: 0, y: 0, from: 0, isDragging: false, isDown: false };
 
 /** @param {PointerEvent} event */
 function down(event) {
   finger.isDown = event.pointerType !== "mouse" && event.isPrimary;
-  if (event.pointerType === "mouse" && event.button === 0) act("click", () => program.click(...cell(event), false));
+  if (event.pointerType === "mouse" && event.button === 0) clickCell(event, false);
   Object.assign(finger, { x: event.clientX, y: event.clientY, from: event.clientY, isDragging: false });
 }
 
@@ -96,7 +136,23 @@ function move(event) {
 
 /** Handles a tap. Acting as early as `pointerup` would let the same tap press a button of the next screen. @param {MouseEvent} event */
 function tap(event) {
-  if (finger.isDown && !finger.isDragging) act("tap", () => program.click(...cell(event), true));
+  if (finger.isDown && !finger.isDragging) clickCell(event, true);
+}
+
+/** How far the wheel has turned since its last notch, in pixels. */
+let wheelDistance = 0;
+
+/** A trackpad reports many small distances, and a pinch as the wheel with `ctrl`. @param {WheelEvent} event */
+function wheel(event) {
+  const { ctrlKey, deltaMode, deltaX, deltaY } = event;
+  if (ctrlKey || Math.abs(deltaX) >= Math.abs(deltaY)) return;
+  const hasTurnedBack = wheelDistance * deltaY < 0;
+  wheelDistance = (hasTurnedBack ? 0 : wheelDistance) + deltaY;
+  if (deltaMode === WheelEvent.DOM_DELTA_PIXEL && Math.abs(wheelDistance) < NOTCH) return;
+
+  // One notch of a mouse's wheel is several times as long, and still counts once.
+  wheelDistance = 0;
+  act("wheel", () => program.scroll(...cell(event), deltaY > 0));
 }
 
 function listen() {
@@ -113,7 +169,7 @@ function listen() {
   canvas.addEventListener("pointerdown", down);
   canvas.addEventListener("pointermove", move);
   canvas.addEventListener("click", tap);
-  canvas.addEventListener("wheel", (event) => act("wheel", () => program.scroll(...cell(event), event.deltaY > 0)), { passive: true });
+  canvas.addEventListener("wheel", wheel, { passive: true });
   addEventListener("hashchange", follow);
   addEventListener("dragover", (event) => event.preventDefault());
   addEventListener("drop", (event) => (event.preventDefault(), openFiles(event.dataTransfer?.files ?? [])));

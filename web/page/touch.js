@@ -8,16 +8,21 @@
  *   selected: boolean, enabled: boolean }} Item
  * @typedef {{ screen: string, page: string, title: string, position: string, leave: Item | null, more: Item | null,
  *   picture: string, input: string | null, needs_typing: boolean, body: Item[][], notice: Item | null, controls: Item[][],
- *   node_colors: [string, string][] }} Panel
- * @typedef {{ left: Item[], middle: Item[], right: Item[] }} Toolbar
+ *   more_below: string, node_colors: [string, string][] }} Panel
+ * @typedef {{ left: Item[], middle: Item[], right: Item[], is_before_focus: boolean }} Toolbar
  */
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const app = byId("app"), textArea = byId("text"), touchInput = /** @type {HTMLInputElement} */ (byId("input"));
+const cue = byId("cue");
+/** The looks of the texts that answer what the user has just done. */
+const NOTICES = ["hint", "conclusion", "warning", "right", "wrong"];
 
 /** The panel on the screen. @type {Panel | null} */
 let panel = null;
+/** The toolbar on the screen. @type {Toolbar | null} */
+let shownToolbar = null;
 
 /** Creates an element. Strings become text, never markup. @param {string} tag @param {string} classes @param {(Node | string)[]} children */
 function element(tag, classes, ...children) {
@@ -102,7 +107,7 @@ function showPanel(next) {
   panel = next;
   app.classList.toggle("touch", next !== null);
   Object.assign(app.dataset, { screen: next?.screen ?? "", picture: next?.picture ?? "" });
-  if (!next) return;
+  if (!next) return markOverflow();
   /** @param {Item | null} item */
   const optional = (item) => item ? [itemElement(item)] : [];
   const title = element("h1", "", next.title, element("small", "", next.position));
@@ -119,37 +124,62 @@ function showPanel(next) {
 
 /** @param {Toolbar | null} bar */
 function showToolbar(bar) {
+  shownToolbar = bar;
   patch(byId("toolbar"), bar ? [bar.left, bar.middle, bar.right].map(rowElement) : []);
 }
 
-/** Starts a new page at its top. On the same page, scrolls to a new hint, verdict or selection. @param {Panel | null} before @param {Panel} next */
+/** Starts a new page at its top, and scrolls to a new notice or selection. @param {Panel | null} before @param {Panel} next */
 function scrollToNews(before, next) {
-  const rows = byId("body").children;
+  const rows = byId("body").children, known = new Set(before?.body.map((row) => JSON.stringify(row)));
+  /** @param {(item: Item) => boolean} isWanted */
+  const findNew = (isWanted) => next.body.findIndex((row) => row.some(isWanted) && !known.has(JSON.stringify(row)));
+  /** @param {Element | null | undefined} row */
+  const reveal = (row) => row?.scrollIntoView({ block: "nearest" });
+
   if (before?.page !== next.page) {
     textArea.scrollTop = byId("main").scrollTop = 0;
-    if (next.screen === "home") byId("body").querySelector(".selected")?.scrollIntoView({ block: "nearest" });
+    if (next.screen === "home") reveal(byId("body").querySelector(".selected"));
+    // In the lab, every step is a new page, and may violate a guarantee.
+    if (next.screen === "lab" && next.picture === before?.picture) reveal(rows[findNew(({ look }) => look === "wrong")]);
     return;
   }
-  const known = new Set(before.body.map((row) => JSON.stringify(row)));
-  /** @param {Item[]} row */
-  const isNews = (row) => !known.has(JSON.stringify(row)) && row.some(({ look, selected }) => selected || ["hint", "right", "wrong"].includes(look));
-  const at = next.body.findIndex(isNews);
-  // What follows it, such as the explanation of an answer, should be visible too.
-  if (at >= 0) for (const row of [rows[at + 3] ?? rows[rows.length - 1], rows[at]]) row.scrollIntoView({ block: "nearest" });
+  // The notice comes last, so that it wins if there is no room for both.
+  for (const at of [findNew(({ selected }) => selected), findNew(({ look }) => NOTICES.includes(look))]) {
+    // What follows it, such as the explanation of an answer, should be visible too.
+    if (at >= 0) [rows[at + 3] ?? rows[rows.length - 1], rows[at]].forEach(reveal);
+  }
 }
 
-/** Fades the bottom of the text while there is more below. */
+/** The element in which the body scrolls. */
+const scroller = () => panel?.screen === "home" ? byId("main") : textArea;
+
+/** Fades the bottom of the text while there is more below. A fade can fall between two buttons, so those also get a cue. */
 function markOverflow() {
   textArea.classList.toggle("has-more", textArea.scrollTop + textArea.clientHeight < textArea.scrollHeight - 16);
+
+  const { left, width, bottom } = scroller().getBoundingClientRect();
+  const lastButton = [...byId("body").querySelectorAll("button")].pop();
+  cue.hidden = !panel || !lastButton || lastButton.getBoundingClientRect().bottom <= bottom + 1;
+  cue.textContent = `↓ ${panel?.more_below}`;
+  Object.assign(cue.style, { left: `${left + width / 2}px`, top: `${bottom}px` });
 }
 
 function listenToPanel() {
-  app.addEventListener("click", ({ target }) => {
-    const name = target instanceof Element && target.closest("button")?.name;
-    if (name) act(name, () => (give(name), program.press()));
+  app.addEventListener("click", (event) => {
+    const button = event.target instanceof Element && event.target.closest("button");
+    if (!button || !button.name) return;
+    // The note of a button may change with every press, as that of Deliver does.
+    const name = button.name, label = button.querySelector(".content")?.textContent;
+    if (!isStrayPress(event, `${name} ${label}`)) act(name, () => (give(name), program.press()));
   });
+  cue.addEventListener("click", (event) => isStrayPress(event, "cue") || scroller().scrollBy(0, scroller().clientHeight * 2 / 3));
+  // The dialog has handlers of its own, which must not see a stray press.
+  dialog.addEventListener("click", (event) => isStrayPress(event, "dialog") && event.stopPropagation(), { capture: true });
   // A clicked button must not take the focus, or `space` would press it again.
   byId("toolbar").addEventListener("mousedown", (event) => event.preventDefault());
   touchInput.addEventListener("input", () => act("typed", () => (give(touchInput.value), program.set_text())));
-  textArea.addEventListener("scroll", markOverflow, { passive: true });
+  for (const area of [textArea, byId("main")]) {
+    area.addEventListener("scroll", markOverflow, { passive: true });
+    new ResizeObserver(markOverflow).observe(area);
+  }
 }
