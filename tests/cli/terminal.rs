@@ -135,10 +135,34 @@ fn menus_cut_links_and_inject_bugs() {
     terminal.get(ENTER, "injected bug: forget-vote");
 }
 
+/// The variables by which synod knows tmux, tmux through ssh, and GNU screen.
+const MULTIPLEXERS: [(&str, &str); 3] =
+    [("TMUX", "/tmp/tmux,1,0"), ("TERM", "tmux-256color"), ("TERM", "screen")];
+
+fn lab_with(state: &std::path::Path, variable: (&str, &str)) -> Terminal {
+    let mut terminal = Terminal::start(state, &["--lang", "en", "lab", "raft", "--nodes", "3"], &[variable]);
+    terminal.see("? help");
+    terminal
+}
+
+#[test]
+fn in_a_multiplexer_esc_cancels_a_command_whichever_arrow_follows() {
+    for (variable, arrows) in MULTIPLEXERS.into_iter().zip(["ABCD", "D", "C"]) {
+        let state = folder();
+        let mut terminal = lab_with(state.path(), variable);
+        for arrow in arrows.chars() {
+            terminal.get(":kill n1", ":kill n1");
+            terminal.press(&format!("\x1b\x1b[{arrow}"));
+            terminal.miss(":kill n1");
+        }
+        terminal.see("step 0");
+    }
+}
+
 #[test]
 fn a_key_that_arrives_together_with_esc_only_closes_the_menu() {
     let state = folder();
-    let mut terminal = Terminal::lab(state.path(), &["raft", "--nodes", "3"]);
+    let mut terminal = lab_with(state.path(), MULTIPLEXERS[0]);
     let mouse_reports = ["\x1b[<35;42;13M", "\x1b[<0;42;13m", "\x1b[MCkk"];
     for rest in [" ", "\r", "\x1b[B", "\x1bOB", "\x1b[6~"].into_iter().chain(mouse_reports) {
         terminal.get("x", "Single links");
@@ -159,7 +183,8 @@ fn a_key_that_arrives_together_with_esc_only_closes_the_menu() {
 fn option_with_an_arrow_moves_by_a_word_and_keeps_the_command() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft", "--nodes", "3"]);
-    terminal.get(":ill n", ":ill n");
+    terminal.get(":", "esc cancel");
+    terminal.get("\x1b\x1b[A\x1b\x1b[B\x15ill n", ":ill n");
     terminal.get("\x1b\x1b[D\x1b\x1b[Dk", ":kill n");
     terminal.get("\x1b\x1b[C\x1b\x1b[C2", ":kill n2");
     terminal.get("\r", "step 1");

@@ -48,6 +48,7 @@ pub(crate) enum Incoming {
 pub(crate) struct Reader {
     /// Whether moving the pointer counts as input. It does only while a menu is open.
     pub(super) reports_motion: bool,
+    is_multiplexed: bool,
     asked_at: Instant,
     /// Until when an answer may still arrive.
     answers_due: Instant,
@@ -65,6 +66,7 @@ impl Reader {
         let now = Instant::now();
         Reader {
             reports_motion: false,
+            is_multiplexed: is_multiplexed(),
             asked_at: now,
             answers_due: if expects_background || expects_cursor { now + ANSWER_TIMEOUT } else { now },
             expects_cursor,
@@ -126,7 +128,7 @@ impl Reader {
             let event = event::read()?;
             let is_escape = event == Event::Key(KeyCode::Esc.into());
             if is_escape && cfg!(unix) {
-                read_after_escape()?.into_iter().for_each(|event| self.accept(event));
+                read_after_escape(self.is_multiplexed)?.into_iter().for_each(|event| self.accept(event));
             } else {
                 self.accept(event);
             }
@@ -184,14 +186,20 @@ impl Reader {
     }
 }
 
+/// Whether the terminal is tmux or GNU screen. Through ssh, only `TERM` tells.
+fn is_multiplexed() -> bool {
+    let term = std::env::var("TERM").unwrap_or_default();
+    let is_tmux = std::env::var_os("TMUX").is_some_and(|socket| !socket.is_empty());
+    is_tmux || term.starts_with("tmux") || term.starts_with("screen")
+}
+
 /// The events for an `esc` and what has arrived together with it. Of two ESC bytes, crossterm makes one `esc`, and it takes
 /// the rest of the second one's sequence for typed characters.
 ///
-/// A Mac sends Option with `←` or `→` that way. Any other such key, or report of the mouse, has followed `esc` in tmux,
-/// and is discarded.
-fn read_after_escape() -> io::Result<Vec<Event>> {
+/// A Mac sends Option with an arrow that way. A multiplexer sends the same for `esc` and a quick arrow, and there the
+/// `esc` must cancel. What has followed it, be it a key or a report of the mouse, is discarded.
+fn read_after_escape(is_multiplexed: bool) -> io::Result<Vec<Event>> {
     let escape = Event::Key(KeyCode::Esc.into());
-    let with_alt = |code| Event::Key(KeyEvent::new(code, KeyModifiers::ALT));
 
     let mut events = vec![escape.clone()];
     let mut text = String::new();
@@ -201,9 +209,10 @@ fn read_after_escape() -> io::Result<Vec<Event>> {
         events.push(event);
 
         let Some(character) = character else { break };
+        if let Some(arrow) = arrow_of(character).filter(|_| text == "[" && !is_multiplexed) {
+            return Ok(vec![Event::Key(KeyEvent::new(arrow, KeyModifiers::ALT))]);
+        }
         match (text.as_bytes(), character) {
-            ([b'['], 'D') => return Ok(vec![with_alt(KeyCode::Left)]),
-            ([b'['], 'C') => return Ok(vec![with_alt(KeyCode::Right)]),
             // The oldest form of a mouse report has three characters after its `M`.
             ([b'['], 'M') => return skip_events(3).map(|()| vec![escape]),
             // A control sequence has parameters, and then a final character.
@@ -213,6 +222,17 @@ fn read_after_escape() -> io::Result<Vec<Event>> {
         }
     }
     Ok(events)
+}
+
+/// The arrow whose control sequence ends with this character.
+fn arrow_of(character: char) -> Option<KeyCode> {
+    match character {
+        'A' => Some(KeyCode::Up),
+        'B' => Some(KeyCode::Down),
+        'C' => Some(KeyCode::Right),
+        'D' => Some(KeyCode::Left),
+        _ => None,
+    }
 }
 
 /// Discards up to this many events, as long as they follow at once.
