@@ -2,7 +2,9 @@
 
 use crate::screen::course::lesson::{learn, screen};
 use crate::screen::driver::press;
-use crate::screen::harness::{app, five_node_lab, look, look_at, session};
+use crate::screen::harness::{
+    NARROW, app, assert_shows, five_node_lab, home_lab, look, look_at, session, words,
+};
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
@@ -36,6 +38,17 @@ fn one_key_changes_the_level_of_detail_and_back() {
         press(&mut state, "F");
         assert_eq!(without_notice(&mut state), before);
     }
+}
+
+#[test]
+fn the_notice_says_what_is_added_and_where() {
+    let mut app = home_lab("raft", "→ space");
+    assert!(!words(&mut app, NARROW).contains("term=1"));
+    press(&mut app, "F");
+    assert_shows(&mut app, "explanations of single steps now add message fields");
+    assert_shows(&mut app, "term=1");
+    press(&mut app, "F");
+    assert_shows(&mut app, "no longer add message fields");
 }
 
 #[test]
