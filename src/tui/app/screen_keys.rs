@@ -128,6 +128,9 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     if key.code == KeyCode::Enter && is_done {
         return bind("keys.go-on", UiCommand::Action(Action::Continue));
     }
+    if key == KeyCode::Enter.into() && lab.watches_on_enter() {
+        return in_lab(state, KeyCode::Char('g').into());
+    }
     if key.code == KeyCode::Esc {
         return bind(close_label(state, lab), UiCommand::Close);
     }

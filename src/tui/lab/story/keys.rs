@@ -2,7 +2,7 @@
 
 use crate::tui::action::{Action, MenuKind};
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::actions::{ActionResult, allow_if};
+use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliver};
 
 /// Opens a failing run, plays on, replays it without the bug, and finally offers the next bug.
 pub fn watch(lab: &Lab) -> ActionResult {
@@ -21,6 +21,16 @@ pub fn watch(lab: &Lab) -> ActionResult {
     let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
     let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
     allow_if(can_search || lab.failing_run().is_some(), Action::Watch, reason)
+}
+
+impl Lab {
+    /// Whether `enter` does what `g` does. It gives way to a selected message, and to a pane that has a use for it.
+    pub(crate) fn watches_on_enter(&self) -> bool {
+        let has_other_use = self.selection.event.is_some()
+            || self.searches.condition.is_some()
+            || reason_not_to_deliver(self).is_some();
+        self.is_for_watching() && self.is_watching() && !has_other_use
+    }
 }
 
 /// The catalog key of the words for what [`watch`] does.

@@ -5,7 +5,8 @@ use crate::common::tier::sample;
 use crate::screen::app::touch::{open, panel, picture, tap, text};
 use crate::screen::driver::{labels, menu, press};
 use crate::screen::harness::{
-    App, NARROW, WIDE, home_lab, lab, look_at, pass_quarters, screen, wait_for_failing_run, words,
+    App, NARROW, WIDE, assert_shows, home_lab, lab, look_at, pass_quarters, screen, wait_for_failing_run,
+    words,
 };
 use crate::screen::picture::busy_map::layout;
 use ratatui::layout::Rect;
@@ -63,6 +64,54 @@ fn the_menu_the_failure_and_the_replay_match_their_snapshots() {
         }
         look_at(&format!("failure-{name}"), &pictures.join("\n\n"));
     }
+}
+
+#[test]
+fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_next_bug() {
+    for keys in ["", "tab"] {
+        let [mut by_enter, mut by_g] = [keys; 2].map(|keys| from_home(Language::En, keys));
+        while by_g.screens.overlay().is_none() || menu(&by_g).selected == 0 {
+            play_on(&mut by_g);
+            press(&mut by_enter, "enter");
+            while lab(&by_enter).clock.playing {
+                pass_quarters(&mut by_enter, 1);
+            }
+            assert_eq!(screen(&mut by_enter, NARROW), screen(&mut by_g, NARROW));
+        }
+        assert_shows(&mut by_enter, "enter watch it fail t try it yourself");
+    }
+}
+
+#[test]
+fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
+    let from_home = |keys| from_home(Language::En, keys);
+    for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
+        assert!(lab(&app).story().is_none() && lab(&app).facts.broken.len() == 1);
+        press(&mut app, "b t");
+        assert_shows(&mut app, "g watch it fail enter fix it");
+        press(&mut app, "enter");
+        assert!(lab(&app).facts.broken.is_empty());
+    }
+}
+
+#[test]
+fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
+    let from_home = |keys| from_home(Language::En, keys);
+    for mut app in [from_home("enter p space ↓"), home_lab("raft", "b g p space")] {
+        let step = lab(&app).facts.step;
+        press(&mut app, "enter");
+        assert!(lab(&app).facts.step == step + 1 && !lab(&app).clock.playing);
+    }
+
+    let mut app = from_home("enter p space a b enter");
+    assert!(!lab(&app).clock.playing, "{}", screen(&mut app, NARROW));
+}
+
+#[test]
+fn on_a_phone_the_list_from_the_home_screen_has_a_button_that_injects() {
+    let mut app = from_home(Language::En, "");
+    tap(&mut app, &["try"]);
+    assert!(lab(&app).story().is_none() && lab(&app).facts.broken.len() == 1);
 }
 
 /// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
@@ -189,7 +238,7 @@ fn a_story_that_is_too_long_keeps_its_bug_and_its_end() {
 
 #[test]
 fn only_a_single_step_leads_past_the_violation() {
-    let mut app = from_home(Language::En, "enter");
+    let mut app = from_home(Language::En, "t");
     play_to_the_end(&mut app);
     let violated_at = lab(&app).facts.step;
     press(&mut app, "→");
@@ -223,7 +272,7 @@ fn after_a_story_a_bug_is_tried_in_the_own_run() {
     play_to_the_end(&mut app);
     press(&mut app, "b");
     assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));
-    press(&mut app, "enter");
+    press(&mut app, "t");
     let facts = &lab(&app).facts;
     assert_eq!((facts.nodes.len(), facts.broken.len(), facts.broken[0].name), (5, 1, "forget-vote"));
 }

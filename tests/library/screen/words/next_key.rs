@@ -44,12 +44,12 @@ fn after_a_step_back_the_hint_names_the_key_for_a_phase() {
 
 #[test]
 fn the_idle_hint_offers_a_failing_run_until_the_user_does_more_than_step() {
-    for keys in ["enter →", "enter space*3 →*2", "tab enter →*6", "tab enter →*7"] {
+    for keys in ["t →", "t space*3 →*2", "tab t →*6", "tab t →*7"] {
         let mut app = from_home(&format!("↓*3 enter {keys}"));
         assert_says(&mut app, NARROW, ["Press g to look for a", "按 g "]);
     }
 
-    let mut app = from_home("↓*3 enter enter c enter →*4");
+    let mut app = from_home("↓*3 enter t c enter →*4");
     assert_says(&mut app, NARROW, ["Only heartbeats remain. Press c", "按 c "]);
 }
 
@@ -57,9 +57,9 @@ fn the_idle_hint_offers_a_failing_run_until_the_user_does_more_than_step() {
 fn a_run_is_called_yours_only_after_a_step_of_your_own() {
     for (keys, is_own) in [
         ("↓*3 enter g", false),
-        ("↓*3 enter enter → g", false),
+        ("↓*3 enter t → g", false),
         ("↓ ↓ enter b g", false),
-        ("↓*3 enter enter k g", true),
+        ("↓*3 enter t k g", true),
         ("↓ ↓ enter → b g", true),
     ] {
         let mut app = from_home(keys);
