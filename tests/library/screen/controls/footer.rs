@@ -69,9 +69,15 @@ fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
                             if language == Language::Zh { &["u", "c", "x"] } else { &["c", "x"] };
                         let is_squeezed =
                             has_both && (key == "?" || (size == NARROW && moving.contains(&key)));
+                        // At 80 columns, `c propose` leaves `k` no spare room for the longer `r` that replaces it.
+                        let is_pushed = footer.concat().contains("c propose")
+                            && size == NARROW
+                            && column_of("r", &footer).is_some()
+                            && ["c", "x", "?"].contains(&key);
                         let Some(column) = column_of(key, &footer) else { continue };
-                        let first =
-                            *columns.entry((language.code(), size, key, is_squeezed)).or_insert(column);
+                        let first = *columns
+                            .entry((language.code(), size, key, is_squeezed, is_pushed))
+                            .or_insert(column);
                         assert_eq!(column, first, "{key} after {keys:?}: {}", footer.concat());
                     }
                 }
@@ -85,7 +91,7 @@ fn the_ascii_footer_has_the_same_keys() {
     let mut app = home_lab("paxos", "");
     app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
     let footer = footer_cells(&app, NARROW).concat();
-    assert!(footer.starts_with("-> phase") && footer.contains("x links"), "{footer}");
+    assert!(footer.starts_with("-> phase") && footer.contains("x network"), "{footer}");
 }
 
 #[test]

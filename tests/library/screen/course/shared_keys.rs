@@ -215,7 +215,7 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
 fn the_chinese_footer_of_an_exercise_names_actions_and_quotes_the_message() {
     let mut state = learn("kill-a-leader", 5, "3 k 2 t", Language::Zh);
     for (size, offer) in
-        [((80, 24), "→ 推进"), ((160, 45), "→ 下一阶段"), ((160, 45), "space 投递“RequestVote”")]
+        [((80, 24), "→ 阶段"), ((160, 45), "→ 下一阶段"), ((160, 45), "space 投递“RequestVote”")]
     {
         let footer = screen(&mut state, size).pop().unwrap();
         assert!(footer.contains(offer), "{footer}");

@@ -3,6 +3,7 @@
 mod common_keys;
 mod contexts;
 pub mod help_pages;
+mod labels;
 mod looking_around;
 mod selection;
 mod text_fields;

@@ -59,7 +59,7 @@ fn the_raft_screen_shows_votes_commits_and_the_phase() {
     assert_shows(&mut opened(RAFT, Language::En), &english);
     let with_room = ["n1 and n2 append y=7 at index 3 ", "c write"];
     assert_shows_at(&mut opened(RAFT, Language::En), &[(120, 36)], &with_room);
-    assert_shows_at(&mut opened(RAFT, Language::En), &[(80, 24)], &["c send"]);
+    assert_shows_at(&mut opened(RAFT, Language::En), &[(80, 24)], &["c write"]);
 
     let chinese = ["任期 2 · Leader n5", "n4 Follower", "已得知提交", "等待 1 个确认", "c 写入"];
     assert_shows(&mut opened(RAFT, Language::Zh), &chinese);
