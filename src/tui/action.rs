@@ -77,8 +77,12 @@ pub enum UiCommand {
     /// Go back to the previous beat or page, or to the menu that has opened this one.
     Back,
     SkipPage,
-    /// Show the next hint, or the solution after the last hint.
+    /// Show the next hint, or offer the solution after the last hint.
     Hint,
+    /// Play the offered solution.
+    AcceptSolution,
+    /// Only end that offer, as any other command does too.
+    DeclineSolution,
     /// Explain the last event, and then earlier ones.
     Why,
     /// Show or hide the fields of the messages that a question is about.

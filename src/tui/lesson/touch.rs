@@ -63,6 +63,10 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     } else if screen.rule_bug().is_some() {
         panel.controls.push(vec![Item::bound("break", binding_of(state, "b"), "course.break-rule", catalog)]);
     }
+    if screen.offers_solution {
+        let accept = Item::bound("solution", binding_of(state, "enter"), "keys.watch-solution", catalog);
+        panel.controls.insert(0, vec![accept]);
+    }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
     let back_key = if command_of(state, "←") == Some(UiCommand::StepBack) { "u" } else { "←" };
     let back = Item::button("back", catalog.get("keys.back"), command_of(state, back_key));

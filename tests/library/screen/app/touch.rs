@@ -78,6 +78,7 @@ fn heavy_buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs(
             let has = |name: &str| panel.items().any(|item| item.name == name);
             let name = match () {
                 () if screen.page() == Page::End => break,
+                () if has("solution") => "solution",
                 () if screen.awaits_mission() => "hint",
                 () if screen.awaits_action() => {
                     for row in lesson_actions().filter(|row| screen.needs(row.verb)) {

@@ -3,7 +3,7 @@
 use crate::common::tier::{in_parallel, sample};
 use crate::screen::app::touch::{picture, tap};
 use crate::screen::course::lesson::{NORMAL, learn, screen};
-use crate::screen::course::lost_task::{moves, open, page};
+use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
@@ -97,6 +97,32 @@ fn the_selected_message_stays_in_view_on_the_smallest_screen() {
     }
 }
 
+/// If there is a choice, the screen must name the selected message, and no other.
+fn assert_selection_is_named(state: &mut State) {
+    let Some(message) = page(state).selected_message().filter(|_| page(state).deliverable().count() > 1)
+    else {
+        return;
+    };
+    let (from, to) = (message.from, message.to);
+    let size = state.size;
+    for size in [(40, 12), (60, 18), NORMAL, (100, 30), RING, (200, 50), size] {
+        let mut rows = screen(state, size);
+        rows.pop();
+        assert!(rows.iter().any(|row| row.contains(&format!("{from} → {to}"))), "{}", rows.join("\n"));
+    }
+}
+
+#[test]
+fn the_selected_message_is_named_at_every_size() {
+    let mut state = open("quorum", "witness");
+    assert!(after(&mut state, "↓").contains("selected: n5 → n2"));
+    assert!(after(&mut state, "↓").contains("selected: n5 → n3"));
+    for keys in ["", "L", "space", "↓"] {
+        press(&mut state, keys);
+        assert_selection_is_named(&mut state);
+    }
+}
+
 /// Selects each message in turn. It must have an arrow, and no line in the text.
 fn assert_each_has_an_arrow(state: &mut State) {
     for _ in 0..page(state).diagram.notes.len() {
@@ -109,7 +135,7 @@ fn assert_each_has_an_arrow(state: &mut State) {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn each_message_on_the_way_to_a_solution_is_selected_on_its_arrow() {
+fn each_message_on_the_way_to_a_solution_is_named_and_selected_on_its_arrow() {
     in_parallel(sample(course::route(), 7), |card| {
         for (index, size) in exercises(card).into_iter().flat_map(|index| [(index, NORMAL), (index, RING)]) {
             let mut state = State { size, ..learn(&card.id, index, "", Language::En) };
@@ -118,6 +144,9 @@ fn each_message_on_the_way_to_a_solution_is_selected_on_its_arrow() {
                     break;
                 }
                 assert_each_has_an_arrow(&mut state);
+                if size == NORMAL {
+                    assert_selection_is_named(&mut state);
+                }
 
                 let lesson = state.screens.lesson_mut().unwrap();
                 lesson.runner.act(&command.line.to_string(), &mut |_| {}).unwrap();

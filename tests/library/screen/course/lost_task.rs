@@ -40,7 +40,7 @@ pub fn after(state: &mut State, keys: &str) -> String {
     rows.split_whitespace().filter(|word| *word != "┃").collect::<Vec<_>>().join(" ")
 }
 
-/// The screen with the last hint, after which the key would show the solution.
+/// The screen with the last hint, after which the key would offer the solution.
 fn hint(state: &mut State) -> String {
     while page(state).runner.has_hint() {
         press(state, "H");
@@ -303,7 +303,7 @@ fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() 
             assert!(text.contains(part), "no {part} in: {text}");
         }
     }
-    press(&mut state, "H");
+    press(&mut state, "H enter");
     assert_eq!(page(&state).page(), Page::Film(0));
 }
 

@@ -107,7 +107,7 @@ fn hints_are_about_the_current_goal_and_then_the_page_shows_the_solution() {
     assert_shows(&mut app, "k H", "Hint: Press → until");
     assert_shows(&mut app, "H H", "Looking for a way");
 
-    press(&mut app, "esc H");
+    press(&mut app, "esc H enter");
     assert_eq!(app.screens.lesson().unwrap().page(), Page::Film(0));
 }
 
@@ -213,7 +213,7 @@ fn the_rule_stops_the_learners_own_moves() {
 #[test]
 fn without_winning_moves_the_replay_is_the_authors() {
     let mut app = open("two-names", Language::En);
-    press(&mut app, "→ H H H esc H space");
+    press(&mut app, "→ H H H esc H enter space");
     let caption = next_caption(&mut app);
     assert!(caption.contains("one such attempt"), "{caption}");
 }
