@@ -33,6 +33,22 @@ fn each_choice_has_its_numbers_and_its_bar() {
 }
 
 #[test]
+fn the_legend_says_how_many_runs_have_a_value() {
+    let lossy = WRITE.replace("request", "loss 60%\nrequest");
+    let arguments = ["--value", "clients[0].latency", "--runs", "20"];
+    let csv = measured(&lossy, &[&arguments[..], &["--csv"]].concat()).out;
+    let count = csv.lines().skip(1).filter(|row| !row.ends_with(',')).count();
+    assert!((2..20).contains(&count), "{csv}");
+
+    let text = measured(&lossy, &arguments).out;
+    assert!(
+        text.contains(&format!("{count} of 20 runs have a value")) && !text.contains("99 of 100"),
+        "{text}"
+    );
+    assert!(!measured(WRITE, &arguments).out.contains("have a value"));
+}
+
+#[test]
 fn each_run_has_its_own_leader() {
     let failover = "run until leaders|length == 1\nkill leader\nrun until leaders|length == 1\n";
     for cluster in ["raft", "multi-paxos option=elections=on"] {

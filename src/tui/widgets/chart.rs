@@ -20,7 +20,8 @@ const LEGEND_ROWS: usize = 3;
 /// The least number of rows that a chart needs. Bars that count runs have no legend.
 pub fn chart_rows(distributions: &[Distribution]) -> usize {
     let only_counts_runs = distributions.iter().all(|distribution| distribution.is_flag);
-    distributions.len() + if only_counts_runs { 0 } else { LEGEND_ROWS }
+    let legend_rows = LEGEND_ROWS + usize::from(chart::lacks_values(distributions));
+    distributions.len() + if only_counts_runs { 0 } else { legend_rows }
 }
 
 /// Draws a measurement: a bar for each variant with its numbers, and a legend below. If there is room, the bars are
