@@ -150,6 +150,18 @@ impl Report {
         let needs_change = findings.clone().find(|finding| !finding.is_baseline);
         needs_change.or_else(|| findings.next())
     }
+
+    /// Whether both searches are over.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn is_finished(&self) -> bool {
+        self.safety.is_final && self.progress.is_final
+    }
+
+    /// Whether the search has stopped early, or could not test progress, so that finding nothing is no pass.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn is_incomplete(&self) -> bool {
+        !self.is_finished() || self.has_timer_bug || self.progress.runs == 0
+    }
 }
 
 /// What the two searches share.

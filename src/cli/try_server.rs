@@ -2,7 +2,7 @@
 
 use super::args::{Arguments, TryArguments};
 use super::external_server::{self, HandledSignals};
-use super::report::{CommandResult, Failure, print_error};
+use super::report::{CommandResult, Failure, INVALID_INPUT, UNDECIDED, print_error};
 use super::{is_dumb, lab};
 use crate::catalog::{self, DEFAULT_PROTOCOL};
 use crate::grader::levels;
@@ -53,8 +53,14 @@ pub fn run(
     let mut grader = Grader { arguments, suite, cases: Vec::new(), ascii: global.ascii, catalog };
     let is_terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
     if arguments.once || arguments.json || !is_terminal || is_dumb() {
-        let test_failure = grader.run_tests()?;
-        return Ok(if test_failure.is_none() { ExitCode::SUCCESS } else { ExitCode::FAILURE });
+        return Ok(match grader.run_tests()? {
+            None => ExitCode::SUCCESS,
+            Some(TestFailure::Case { .. } | TestFailure::Cluster(_) | TestFailure::Other) => {
+                ExitCode::FAILURE
+            }
+            Some(TestFailure::NotStarted) => ExitCode::from(INVALID_INPUT),
+            Some(TestFailure::Incomplete) => ExitCode::from(UNDECIDED),
+        });
     }
 
     watch(&mut grader, global, settings);
@@ -106,7 +112,9 @@ impl Grader<'_> {
         settings: &Settings,
     ) -> Next {
         let key_list = match test_failure {
-            None | Some(TestFailure::Other) => "try.keys-right",
+            None | Some(TestFailure::Incomplete | TestFailure::NotStarted | TestFailure::Other) => {
+                "try.keys-right"
+            }
             Some(TestFailure::Case { .. }) => "try.keys",
             Some(TestFailure::Cluster(_)) => "try.keys-cluster",
         };

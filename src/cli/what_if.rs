@@ -2,7 +2,7 @@
 
 use super::args::WhatIfArguments;
 use super::external_server::{self, HandledSignals};
-use super::report::{CommandResult, Failure, INTERRUPTED, Output, ProgressLine, replace_file};
+use super::report::{CommandResult, Failure, INTERRUPTED, Output, ProgressLine, UNDECIDED, replace_file};
 use super::script;
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
@@ -65,9 +65,15 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     }
 
     match error {
+        Some(error) if has_finding => {
+            // The failing run was replayed, so it counts whatever the server did afterward.
+            error.report(catalog);
+            Ok(ExitCode::FAILURE)
+        }
         Some(error) => Err(error),
         None if has_finding => Ok(ExitCode::FAILURE),
         None if is_interrupted => Ok(ExitCode::from(INTERRUPTED)),
+        None if report.is_incomplete() => Ok(ExitCode::from(UNDECIDED)),
         None => Ok(ExitCode::SUCCESS),
     }
 }

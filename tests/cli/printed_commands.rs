@@ -148,8 +148,10 @@ fn heavy_every_printed_command_runs() {
         let arguments = arguments(&command);
         let done = synod_in(folder, &arguments.iter().map(String::as_str).collect::<Vec<_>>());
         // Status 1 and 3 are verdicts. An interactive command gets as far as it can without a user.
-        let ran =
-            matches!(done.code, Some(0 | 1 | 3)) || needs_terminal.iter().any(|text| done.err.contains(text));
+        let lacks_server = done.out.contains("Your server failed to start");
+        let ran = matches!(done.code, Some(0 | 1 | 3))
+            || lacks_server
+            || needs_terminal.iter().any(|text| done.err.contains(text));
         (!ran).then(|| format!("{command}: {}", done.err))
     });
     let refused: Vec<String> = results.into_iter().flatten().collect();

@@ -19,7 +19,10 @@ fn report(place: &Place, arguments: &[&str], server: &[&str]) -> Value {
     assert!(output.err.is_empty(), "{arguments:?}: {output:?}");
     let report: Value = serde_json::from_str(&output.out).unwrap();
     let is_found = report["safety"] == "violated" || report["progress"] == "stuck";
-    assert_eq!((output.code, report["script"].is_string()), (Some(is_found.into()), is_found), "{report}");
+    let is_complete =
+        report["finished"] == true && report["ignores_timer_bug"] == false && report["progress_runs"] != 0;
+    let status = if is_found || is_complete { is_found.into() } else { 3 };
+    assert_eq!((output.code, report["script"].is_string()), (Some(status), is_found), "{report}");
     let replays = |script: String| {
         let played = place.play(&script, &[&["--quiet"], server].concat());
         assert_eq!(played.code, Some(0), "{arguments:?}: {played:?}\n{script}");
@@ -33,6 +36,20 @@ fn report(place: &Place, arguments: &[&str], server: &[&str]) -> Value {
         replays(format!("{script}expect down|length == {down} and 2 * {down} <= nodes|length\n"));
     }
     report
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn finding_nothing_is_no_pass_if_something_was_not_checked() {
+    for (options, status, said) in [
+        ("--steps 200", 0, "never stuck"),
+        ("--steps 200 --bug old-heartbeat", 3, "unknown: this search ignores the clock"),
+        ("--steps 10", 3, "Progress  not checked"),
+    ] {
+        let arguments: Vec<&str> = ["what-if", "raft"].into_iter().chain(options.split(' ')).collect();
+        let output = Place::new().synod(&arguments);
+        assert!(output.code == Some(status) && output.out.contains(said), "{options}: {output:?}");
+    }
 }
 
 #[cfg(unix)]
@@ -122,8 +139,9 @@ fn the_same_seed_gives_the_same_report() {
 
 #[test]
 fn a_search_that_runs_out_of_time_says_so() {
-    let out = Place::new().synod(&["what-if", "--steps", "99999999999", "--seconds", "1"]).good();
-    assert!(out.contains("The search stopped early, after "), "{out}");
+    let output = Place::new().synod(&["what-if", "--steps", "99999999999", "--seconds", "1"]);
+    assert_eq!(output.code, Some(3), "{output:?}");
+    assert_in_order(&output.out, &["The search stopped early, after ", "not checked"]);
 }
 
 #[test]

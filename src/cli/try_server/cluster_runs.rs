@@ -62,7 +62,7 @@ impl Grader<'_> {
             results.add_paragraph(&text);
         }
         results.add_paragraph(self.catalog.get(&format!("try.{}.unchecked", self.suite.protocol)));
-        Ok(None)
+        Ok(report.is_incomplete().then_some(TestFailure::Incomplete))
     }
 
     /// Runs a cluster of this program, with a progress line.
@@ -151,7 +151,7 @@ impl Grader<'_> {
                 session: Session::of_finding(finding)?,
                 caption: self.verdict(finding),
             })),
-            TestFailure::Other => Ok(None),
+            TestFailure::Incomplete | TestFailure::NotStarted | TestFailure::Other => Ok(None),
         }
     }
 

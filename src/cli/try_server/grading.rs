@@ -16,6 +16,7 @@ use crate::grader::levels::TestSuite;
 use crate::grader::runner::{self, LevelResult};
 use crate::grader::subject::Subject;
 use crate::i18n::MessageCatalog;
+use crate::model::text::join;
 use crate::model::{ErrorKind, Program, ProgramError};
 use crate::sim::Step;
 use crate::what_if::Finding;
@@ -32,10 +33,16 @@ const CLUSTER: &str = "cluster";
 /// Why a server did not pass.
 pub enum TestFailure {
     /// A wrong response, with the index of its level.
-    Case { level: usize, failed: Box<FailedCase> },
+    Case {
+        level: usize,
+        failed: Box<FailedCase>,
+    },
     /// A failing run of a whole cluster.
     Cluster(Arc<Finding>),
-    /// A failure that the lab cannot show, such as a server that does not start.
+    /// No level has failed, but something was not checked, such as a level that the server leaves to synod.
+    Incomplete,
+    NotStarted,
+    /// A failure that the lab cannot show, such as a server that exits in a cluster.
     Other,
 }
 
@@ -76,7 +83,7 @@ impl Grader<'_> {
         let command = &self.arguments.command;
         let start = || start_server(command);
         let mut subject = Subject::new(&start);
-        let mut implements_nothing = true;
+        let mut unimplemented = Vec::new();
 
         for level in 0..self.suite.levels.len() {
             self.generate_cases(level)?;
@@ -89,11 +96,14 @@ impl Grader<'_> {
             if let Some(error) = subject.program().failure()
                 && ErrorKind::of(&error) == ErrorKind::Program(ProgramError::NotStarted)
             {
-                return Ok(Some(self.give_up(&self.catalog.format(&error), results)));
+                self.give_up(&self.catalog.format(&error), results);
+                return Ok(Some(TestFailure::NotStarted));
             }
 
             results.add_level(self.result_row(level, &result));
-            implements_nothing &= result.is_unimplemented;
+            if result.is_unimplemented {
+                unimplemented.push(results.level_count());
+            }
 
             if let Some(failed) = result.wrong {
                 self.skip_remaining(results);
@@ -104,11 +114,22 @@ impl Grader<'_> {
             }
         }
 
-        if implements_nothing {
+        if unimplemented.len() == self.suite.levels.len() {
             let reason = self.catalog.fill("try.all-unwritten", &[("protocol", self.suite.protocol.into())]);
-            return Ok(Some(self.give_up(&reason, results)));
+            self.give_up(&reason, results);
+            return Ok(Some(TestFailure::Incomplete));
         }
-        self.test_cluster(subject.program(), results)
+
+        let failure = self.test_cluster(subject.program(), results)?;
+        if unimplemented.is_empty() || !matches!(failure, None | Some(TestFailure::Incomplete)) {
+            return Ok(failure);
+        }
+        let levels = [
+            ("count", unimplemented.len().into()),
+            ("list", join(&unimplemented, &self.catalog.comma()).into()),
+        ];
+        results.add_paragraph(&self.catalog.fill("try.some-unwritten", &levels));
+        Ok(Some(TestFailure::Incomplete))
     }
 
     /// Generates the cases of a level, unless an earlier pass has done so or this one is cancelled.
@@ -126,10 +147,9 @@ impl Grader<'_> {
     }
 
     /// Ends a pass in which there is nothing to test, and says why.
-    fn give_up(&self, reason: &str, results: &mut Results) -> TestFailure {
+    fn give_up(&self, reason: &str, results: &mut Results) {
         self.skip_remaining(results);
         results.add_paragraph(reason);
-        TestFailure::Other
     }
 
     /// The row of a level, without details. The level after those of the suite is the cluster.

@@ -35,7 +35,7 @@ pub fn of(report: &Report, setup: &Setup, catalog: &MessageCatalog) -> Result<Va
         "steps": report.safety.steps,
         "runs": report.safety.runs,
         "progress_runs": report.progress.runs,
-        "finished": report.safety.is_final && report.progress.is_final,
+        "finished": report.is_finished(),
         "ignores_timer_bug": report.has_timer_bug,
         "not_tried": untried.collect::<Vec<_>>(),
     }))

@@ -168,8 +168,7 @@ impl<'a> Printer<'a> {
             self.print_note(&catalog.format(note));
         }
 
-        let has_stopped_early = !report.safety.is_final || !report.progress.is_final;
-        if has_stopped_early {
+        if !report.is_finished() {
             self.print_note(&catalog.fill("what-if.stopped", &what_if::counts(&report.safety)));
         }
 

@@ -123,6 +123,29 @@ fn nonsense_in_place_of_one_response_is_blamed_on_its_request() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_violation_counts_although_the_server_crashes_later() {
+    if !has_python() {
+        return;
+    }
+    // The server grants every vote, and crashes once the violation is reported.
+    let edits = &[
+        ("is_current and is_free and is_up_to_date", "is_current"),
+        (
+            "    asked = json.loads(line)",
+            "    assert not open('report').read()\n    asked = json.loads(line)",
+        ),
+    ];
+    let place = with_server(&Change { protocol: "raft", name: "crashes-later", harm: Harm::Unsafe, edits });
+    let report = std::fs::File::create(place.path("report")).unwrap();
+    let output = place.bare().arg("what-if").args(SERVER).stdout(report).output().unwrap();
+
+    assert_eq!(output.status.code(), Some(1), "{output:?}");
+    assert!(String::from_utf8_lossy(&output.stderr).contains("AssertionError"), "{output:?}");
+    assert!(place.read("report").contains("violated"));
+}
+
+#[test]
 fn a_failure_that_a_server_does_not_repeat_is_not_reported() {
     if has_python() {
         let place = with_fault(
