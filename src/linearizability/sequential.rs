@@ -5,8 +5,10 @@
 //! checked one key at a time. So a depth-first search tries the orders of all operations, and skips any state that it
 //! has reached before.
 
+use super::check::{Verdict, check};
 use super::client_order::is_in_client_order;
 use super::operation::{Initial, Operation};
+use super::parse::History;
 use super::store::{Effects, Store, Values};
 use crate::model::linearizability::budget::{Budget, Limit};
 use crate::model::linearizability::object::Object;
@@ -17,13 +19,34 @@ pub(crate) const MAX_SEQUENTIAL: usize = 16;
 /// The most operations for which it can be checked at all.
 pub(crate) const MAX_UNTIMED: usize = 64;
 
+/// The result of a search for a valid order: the indexes of the operations, `None` if there is no such order, or the
+/// limit at which the search gave up.
+pub(crate) type OrderSearch = Result<Option<Vec<usize>>, Limit>;
+
+/// Searches for an order of some operations, with the strongest property that can be judged in their history.
+pub(crate) fn find_order(
+    history: &History,
+    operations: &[Operation],
+    initial: &Initial,
+    is_expired: &dyn Fn() -> bool,
+) -> OrderSearch {
+    if history.is_untimed {
+        return sequential_order(operations, initial, is_expired);
+    }
+    match check(operations, initial, is_expired) {
+        Verdict::Linearizable(order) => Ok(Some(order)),
+        Verdict::NotLinearizable(_) => Ok(None),
+        Verdict::Undecided(limit) => Err(limit),
+    }
+}
+
 /// Returns a sequentially consistent order, as indexes into the history, or `None` if there is none. It fails with
 /// [`Limit::States`] if the history has more than [`MAX_UNTIMED`] operations.
 pub(crate) fn sequential_order(
     history: &[Operation],
     initial: &Initial,
     is_expired: &dyn Fn() -> bool,
-) -> Result<Option<Vec<usize>>, Limit> {
+) -> OrderSearch {
     if history.len() > MAX_UNTIMED {
         return Err(Limit::States);
     }

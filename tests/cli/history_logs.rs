@@ -42,7 +42,7 @@ fn only_an_explicit_failure_has_no_effect() {
         ("error", json!(null), json!("failed to read the reply, giving up"), UNKNOWN),
         ("err", json!(""), json!("None"), APPLIED),
         ("result", json!("ok"), json!("TimeoutError"), UNKNOWN),
-        ("result", json!("ok"), json!("failed"), NO_EFFECT),
+        ("result", json!("ok"), json!("fail"), NO_EFFECT),
     ] {
         for (read, is_linearizable) in [1, 2].into_iter().zip(expected) {
             for log in logs(column, &success, &status, read) {
@@ -98,7 +98,7 @@ fn the_verdict_counts_the_outcomes_and_names_ignored_columns() {
 fn a_status_that_is_not_understood_never_passes_for_a_clean_result() {
     let log = |status: &str| format!("client,start,end,op,key,value,status\nA,0,1,get,x,7,{status}");
     assert_eq!(report(&log("fine"), &[])["ambiguity"], json!({"status": "fine"}));
-    assert!(text(&log("timeout"), &[]).starts_with("Linearizable, but only because no operation succeeded."));
+    assert!(text(&log("timeout"), &[]).starts_with("Undecided: no operation succeeded"));
     assert!(text(&log("1"), &[]).contains("history:2:15: The status `1` could mean success or an error."));
 }
 
@@ -152,7 +152,7 @@ fn a_placeholder_is_a_value_only_if_the_history_has_it() {
     for (log, options, expected) in [
         ("A 0 1 get x None\nA 2 3 put x 1", &[][..], true),
         ("A 0 1 put x 1\nA 2 3 get x None", &[], false),
-        ("A 0 1 get x None\nA 2 3 put x None", &[], false),
+        ("A 0 1 get x None\nA 2 3 put x None", &["--initial", "nil"], false),
         ("A 0 1 get x None", &["--initial", "None"], true),
         ("A 0 1 append x No\nA 2 3 append x ne\nA 4 5 get x None", &[], true),
         ("A 0 1 put x 1\nA 2 3 get x timeout", &[], true),
@@ -242,11 +242,12 @@ fn logs_that_invite_a_wrong_guess_get_the_right_verdict() {
         ("delete.csv", 0, "write x nil"),
         ("unused-field.jsonl", 0, "read x → a"),
         ("flat-cas.edn", 0, "cas x 1 2 → ok"),
-        ("read-from-the-future.txt", 1, "before `write x b` by client B (line 2) began"),
+        ("read-from-the-future.txt", 3, "before `write x b` by client B (line 2) began"),
     ] {
         assert_result(&fixture(name), &[], code, message);
     }
-    assert!(!text(&fixture("read-from-the-future.txt"), &[]).contains("--initial"));
+    let from_nil = text(&fixture("read-from-the-future.txt"), &["--initial", "nil"]);
+    assert!(from_nil.starts_with("Not linearizable") && !from_nil.contains("--initial"), "{from_nil}");
 }
 
 #[test]
@@ -368,7 +369,9 @@ fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdi
         let json = report(&log, &[]);
         for (side, code) in [("accept", code), ("reject", 1 - code)] {
             let choices = json["choices"].as_array().unwrap();
-            let options: Vec<&str> = choices.iter().map(|choice| choice[side].as_str().unwrap()).collect();
+            let mut options: Vec<&str> =
+                choices.iter().map(|choice| choice[side].as_str().unwrap()).collect();
+            options.push("--initial=nil");
             assert_result(&log, &options, code, "Columns:");
         }
     }
@@ -507,7 +510,8 @@ fn every_error_in_a_log_names_the_ignored_columns() {
 
 #[test]
 fn columns_are_combined_only_where_that_is_clear() {
-    let array = r#"{"client":1,"start":1,"end":-1,"op":"put","args":["k","a"]}"#;
+    let array = r#"{"client":1,"start":1,"end":-1,"op":"put","args":["k","a"]}
+{"client":2,"start":2,"end":3,"op":"put","args":["k","b"]}"#;
     let parts = table("a,b,value", "put,x/y,z,1;put,x,y/z,2;get,x/y,z,1");
     let codes = table("key,value,code", "put,k,a,OK;put,k,b,INVALID_ARGUMENT;get,k,b,OK");
     let timed = |heading, start| format!("threadName,{heading},tookMicros,op,value\nA,{start},5,put,1");

@@ -62,7 +62,7 @@ fn an_open_read_lists_its_values() {
         assert_eq!((&read["values"], &read["complete"]), (&values, &json!(true)), "{input}");
     }
     assert!(check(b"A 0 1 write k 1\nB 0 1 read k ?", &[]).out.contains("may return: nil, 1"));
-    assert_eq!(report("A 0 1 write k 1\nB 0 1 read k \"?\"", &[])["linearizable"], false);
+    assert_eq!(report("A 0 1 write k 1\nB 0 1 read k \"?\"", &["--initial", "nil"])["linearizable"], false);
 }
 
 #[test]
@@ -110,10 +110,10 @@ fn a_transaction_takes_effect_at_once() {
 #[test]
 fn logs_may_hold_errors_and_other_encodings() {
     for (input, code, message) in [
-        (&b"INFO jepsen.util - 0 :invoke :write 1\nIOException: \xcf\xb5\xcd\xb3"[..], 0, "no operation completed"),
+        (&b"INFO jepsen.util - 0 :invoke :write 1\nIOException: \xcf\xb5\xcd\xb3"[..], 3, "no operation succeeded"),
         (b"0 :invoke :write 1\n0 :info :write 1 bad reply:\n\n{:key 1}\n1 :invoke :read nil\n1 :ok :read 1", 0, "(2 operations)"),
-        (b"0 :invoke :read nil\n0 :fail :read nil", 0, "every operation failed"),
-        (b"[{:process :nemesis, :type :info, :f :kill}]", 0, "no client operations"),
+        (b"0 :invoke :read nil\n0 :fail :read nil", 3, "no operation succeeded"),
+        (b"[{:process :nemesis, :type :info, :f :kill}]", 3, "no operation succeeded"),
         (b"10:00:00 INFO [main] jepsen.core: Running test", 2, "This Jepsen log has no operations"),
         (b"INFO jepsen.util - 0 :invoke :write \"\xcf\"", 2, "not valid UTF-8"),
     ] {

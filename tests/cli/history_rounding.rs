@@ -215,7 +215,7 @@ fn a_duration_of_more_than_a_day_needs_its_unit() {
     output_of(&NANOSECONDS.replace("2027-01-04T", ""), &["--column", "time=end"], UNDECIDED);
 
     // Shorter calls cannot remove a violation, and plain numbers have no day.
-    output_of(&NANOSECONDS.replace(r#""get","value":1"#, r#""get","value":7"#), &[], FAILS);
+    output_of(&NANOSECONDS.replace(r#""get","value":1"#, r#""get","value":7"#), &["--initial", "nil"], FAILS);
     output_of(&stale_read("start", "0,3000000", "5,3000000"), &[], PASSES);
 }
 

@@ -18,7 +18,7 @@ fn ordinary_logs_need_no_option() {
         ("event-rows.csv", 0, "read door → open"),
         ("wrapped.json", 0, "read k → 1"),
         ("name-value.log", 0, "read k → 1"),
-        ("leftover-data.txt", 1, "`--initial lamp=off --initial fan=low`"),
+        ("leftover-data.txt", 3, "`--initial lamp=off --initial fan=low`"),
     ] {
         assert_result(&fixture(name), &[], code, message);
     }

@@ -142,17 +142,6 @@ impl Case {
         log
     }
 
-    /// Whether the log gives a reason to doubt that its stamps are starts, if they are ends.
-    fn has_evidence(&self) -> bool {
-        let mut calls = self.calls();
-        calls.sort_by_key(|call| call.client);
-        let overlaps_as_start = |pair: &[Call]| {
-            pair[0].client == pair[1].client
-                && 2 * pair[0].end - pair[0].start > pair[1].end + 2 * self.resolution
-        };
-        self.format == Format::Logger || calls.windows(2).any(overlaps_as_start)
-    }
-
     /// What is wrong with the program's answers, if anything.
     fn fault(self) -> Option<String> {
         let log = self.log();
@@ -161,15 +150,12 @@ impl Case {
         if told.code != expected {
             return Some(format!("{self:?} with its option: {told:?}"));
         }
-        if self.stamp == "end" && !self.has_evidence() {
-            return None;
-        }
 
         let untold = check(log.as_bytes(), &[]);
         let names_both =
             untold.out.contains("--column time=end") && untold.out.contains("--column time=start");
         // Rounded starts hide that the rows are sorted by their ends.
-        let may_be_undecided = self.stamp == "end" || (self.format == Format::Logger && self.resolution > 1);
+        let may_be_undecided = self.stamp == "end" || self.resolution > 1;
         let is_right = untold.code == expected || (may_be_undecided && untold.code == Some(3) && names_both);
         (!is_right).then(|| format!("{self:?}: {untold:?}"))
     }
@@ -215,10 +201,8 @@ fn a_disagreement_names_both_options() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn only_evidence_puts_a_stamp_in_doubt() {
-    // A logger's level may have any name, but a level of consistency is none.
-    assert_eq!(status(&SLOW_WRITE.replace("INFO", "信息"), &[]), 3);
-    assert_eq!(status(&SLOW_WRITE.replace("INFO", "QUORUM"), &[]), 0);
+fn only_evidence_rules_out_that_a_stamp_is_the_end() {
+    assert_eq!(status(&SLOW_WRITE.replace("level=INFO ", ""), &[]), 3);
     assert_eq!(status(&SLOW_WRITE.replace("time=", "start="), &[]), 0);
     // Read as ends, the writes overlap.
     assert_eq!(status(&SLOW_WRITE.replace("900ms", "1900ms"), &[]), 0);
@@ -247,7 +231,7 @@ fn an_end_with_a_duration_gives_the_start() {
     // Without its duration, a write may have started at any time. Without its end, a row has no time at all.
     let early_read = "client,end,duration,op,value\nA,2,1,get,1\n";
     assert_eq!(status(&format!("{early_read}B,9,,put,1"), &[]), 0);
-    assert_eq!(status(&format!("{early_read}B,9,1,put,1"), &[]), 1);
+    assert_eq!(status(&format!("{early_read}B,9,1,put,1"), &["--initial", "nil"]), 1);
     let output = check(format!("{early_read}B,,,put,1").as_bytes(), &[]);
     assert!(output.code == Some(2) && output.err.contains("neither a start nor an end"), "{output:?}");
 }

@@ -417,7 +417,7 @@ fn only_a_log_that_fits_a_twelve_hour_clock_is_in_doubt() {
             .iter()
             .zip(operations)
             .map(|(start, operation)| format!("A {start} {start} {operation}\n"));
-        let report = report(&rows.collect::<String>(), &[]);
+        let report = report(&rows.collect::<String>(), &["--initial", "nil"]);
 
         let (verdict, ambiguity) = if is_in_doubt {
             ("undecided", json!({"lines": [1, 2]}))

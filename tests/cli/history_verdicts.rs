@@ -99,7 +99,8 @@ fn the_violation_that_remains_with_one_spelling_is_blamed() {
 #[test]
 fn a_full_row_that_begins_like_a_comment_is_reported() {
     let rows = "#N/A,0,4,write,x,1\n# a, real, comment, with, five, commas\n2,5,6,read,x,1";
-    assert_verdict(rows, 1, "Skipped 1 row that begins with #, on line 1.");
+    assert_verdict(rows, 3, "line 1 begins with #");
+    assert_verdict(&rows.replace("read,x,1", "write,x,2"), 0, "Skipped 1 row that begins with #, on line 1.");
     let table = format!("client,start,end,op,key,value\n{rows}");
     assert_eq!(report(&table, &[])["commented_rows"], serde_json::json!([2]));
 }

@@ -76,8 +76,10 @@ fn each_of_many_unanswered_writes_takes_effect_at_most_once() {
 
 #[test]
 fn values_cannot_control_the_terminal_and_ascii_is_only_ascii() {
-    let output = check("\u{1b}[2J 0 1 read \u{202e}x \"\u{1b}[31m\\n\"", &[]);
-    assert!(output.code == Some(1) && !output.out.contains(['\u{1b}', '\u{202e}']), "{output:?}");
+    for (options, status) in [(&[][..], 3), (&["--initial", "nil"], 1)] {
+        let output = check("\u{1b}[2J 0 1 read \u{202e}x \"\u{1b}[31m\\n\"", options);
+        assert!(output.code == Some(status) && !output.out.contains(['\u{1b}', '\u{202e}']), "{output:?}");
+    }
     assert!(!check("A 0 1 \u{1b}[2J", &[]).err.contains('\u{1b}'));
     assert!(
         check(STALE, &["--ascii"]).out.is_ascii() && check("A 0 1 read x nil", &["--ascii"]).out.is_ascii()

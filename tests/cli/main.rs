@@ -16,6 +16,7 @@ mod file_compat;
 mod grader;
 mod help;
 mod history_forms;
+mod history_guesses;
 mod history_logs;
 mod history_notations;
 mod history_pitfalls;

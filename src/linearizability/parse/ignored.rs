@@ -5,7 +5,7 @@
 
 use super::call::SUCCESS;
 use super::columns::Column;
-use super::hints::last_word;
+use super::hints::{last_word, may_name_key};
 use super::history::{Doubt, History};
 use super::layout::Layout;
 use super::outcome::{NOTHING, Outcome};
@@ -68,6 +68,7 @@ impl IgnoredColumns {
     pub(super) fn report(&self, layout: &Layout, History { notes, operations, .. }: &mut History) {
         let lacks_results =
             !layout.has(Column::Read) && !operations.iter().any(|it| has_read_a_value(&it.action));
+        let has_one_register = operations.iter().all(|operation| operation.key.is_empty());
         let mut possible_results = Vec::new();
         for (contents, (heading, role)) in self.0.iter().zip(&layout.columns) {
             if contents.is_filled {
@@ -79,6 +80,9 @@ impl IgnoredColumns {
 
             let role = contents.possible_role(layout);
             notes.rivals.extend(role.map(|role| Override::Column(heading.into(), role)));
+            if role.is_none() && contents.is_filled && has_one_register && may_name_key(heading) {
+                notes.possible_keys.push(heading.clone());
+            }
             if lacks_results && contents.may_hold_results(heading, layout, operations) {
                 possible_results.push(heading.clone());
             }

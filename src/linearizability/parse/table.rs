@@ -16,8 +16,9 @@ use super::layout::Layout;
 use super::overrides::Overrides;
 use super::record::{Cell, Row};
 use super::times::is_time;
-use super::words::is_space;
+use super::words::{is_space, strip_sign};
 use crate::model::lookalike::fold_char;
+use crate::model::text::join;
 
 /// How the rows of a table are read.
 pub(super) struct Header {
@@ -136,6 +137,23 @@ impl Header {
 /// Whether a line has only delimiters, or is the rule below a header.
 pub(super) fn is_empty_row(line: &str) -> bool {
     line.chars().all(|ch| is_space(ch) || DELIMITERS.contains(&fold_char(ch)) || "-:+=\"".contains(ch))
+}
+
+/// Whether the `#` at the start of a line may belong to a cell such as `#1` or `#N/A`, because no space follows it.
+pub(super) fn may_begin_with_cell(line: &str) -> bool {
+    strip_sign(line.trim_start_matches(is_space), "#").is_some_and(|rest| !rest.starts_with(is_space))
+}
+
+/// Puts the first cell of some lines in quotes, so that a `#` in it begins no comment. Their numbers must be sorted.
+pub(crate) fn quote_first_cells(text: &str, numbers: &[usize]) -> String {
+    let lines = text.lines().zip(1..).map(|(line, number)| {
+        let cell_end = line.find(|ch| DELIMITERS.contains(&fold_char(ch)));
+        match cell_end.filter(|_| numbers.binary_search(&number).is_ok()) {
+            Some(end) => format!("\"{}\"{}", line[..end].trim_matches(is_space), &line[end..]),
+            None => line.into(),
+        }
+    });
+    join(lines, "\n")
 }
 
 /// The columns of a line that lacks required ones, but is meant as a header: it names several, and has no time.
