@@ -56,9 +56,10 @@ impl Part {
 /// The warnings about a lesson, in file order. A lesson that cannot be played has none.
 pub fn warnings(lesson: &Arc<Lesson>) -> Vec<Fault> {
     let Ok((playthrough, None)) = Playthrough::play(lesson) else { return Vec::new() };
-    let mut runner = Runner::from_playthrough(lesson.clone(), lesson.languages[0], playthrough);
-    let mut warnings = Vec::from_iter(lesson.format_warning());
+    let mut warnings = super::isolate::warnings(lesson, &playthrough);
+    warnings.extend(lesson.format_warning());
 
+    let mut runner = Runner::from_playthrough(lesson.clone(), lesson.languages[0], playthrough);
     for (index, task) in lesson.tasks.iter().enumerate() {
         runner.go_to(index);
         warnings.extend(super::questions::warnings(&mut runner));

@@ -2,7 +2,9 @@
 
 use crate::common::random::Numbers;
 use crate::common::sessions::played;
+use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
+use synod::lesson::{Lesson, check};
 use synod::measure::Plan;
 use synod::model::NodeId;
 
@@ -37,4 +39,24 @@ fn a_measurement_keeps_the_earlier_cuts() {
     let plan = Plan::new(played("cluster raft nodes=3").setup(), &[], 2).unwrap();
     let values = plan.play(&lines, "n1.commitIndex", 1, &AtomicUsize::new(0)).unwrap();
     assert_eq!(plan.distributions(&values)[0].ranks, Some([0.0; 4]));
+}
+
+/// The claims of the lesson held in 0.16, where the second `isolate` healed the first.
+#[test]
+fn a_lesson_keeps_the_old_meaning_and_gets_a_warning_where_that_differs() {
+    let source = include_str!("../../fixtures/v0.16.0/isolate-lesson.toml");
+    let (lesson, proof) = check::read(source.as_bytes(), 1);
+    assert!(proof.faults.is_empty(), "{:?}", proof.faults);
+
+    let warnings = check::warnings(&lesson.unwrap());
+    let lines: Vec<&str> =
+        warnings.iter().map(|warning| source.lines().nth(warning.line - 1).unwrap()).collect();
+    assert!(
+        matches!(lines[..], ["  \"isolate n3\",", measured] if measured.contains("timeout")),
+        "{lines:?}"
+    );
+    assert!(warnings[0].to_string().contains("`partition n3 | n1,n2`"), "{}", warnings[0]);
+
+    let explicit = source.replace("isolate n3", "partition n3 | n1,n2").replace("nodes=3,5", "nodes=3");
+    assert!(check::warnings(&Arc::new(Lesson::read(explicit.as_bytes()).unwrap())).is_empty());
 }
