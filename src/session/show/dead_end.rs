@@ -3,15 +3,16 @@
 //! A bounded search decides whether the state is a dead end. If it is, a *trial run* lets a copy of the cluster run for
 //! a second of virtual time, to tell the requests that are stuck from those that are only in progress.
 
-use super::lines;
+use super::{STATES_PER_PAUSE, ViewPrinter, ViewSearch, lines};
 use crate::i18n::MessageCatalog;
-use crate::model::{Answer, Datum, Diagnostic, Facts, NodeSet, Request, UiText, labels};
-use crate::search::{self, Bounds, Search, SearchEnd};
+use crate::model::{Answer, Datum, Facts, NodeSet, Request, UiText, labels};
+use crate::search::{self, Bounds, Report, Search, SearchEnd};
 use crate::session::{Session, clients};
 use crate::sim::Simulation;
-use crate::sim::parse::CommandWords;
+use crate::sim::tasks::pause;
+use std::sync::Arc;
 
-/// The maximum number of states that the search explores, which takes about a second.
+/// The maximum number of states that the search explores.
 const MAX_STATES: u64 = 200_000;
 /// How long the trial run lasts, in virtual milliseconds.
 const TRIAL_MS: u64 = 1000;
@@ -19,41 +20,45 @@ const TRIAL_MS: u64 = 1000;
 const MAX_TRIAL_EVENTS: usize = 2000;
 
 impl Session {
-    /// Says whether anything can still be chosen or committed. If so, gives an example run; if not, the
-    /// extent of the search and the pending requests.
-    pub(super) fn show_dead_end(
-        &self,
-        mut args: CommandWords<'_>,
-        catalog: &MessageCatalog,
-    ) -> Result<String, Diagnostic> {
-        args.end()?;
-
-        let bounds = Bounds { states: Some(MAX_STATES), ..search::dead_end_bounds_from(self.present()) };
-        let threads = 1;
-        let mut search = Search::dead_end_after_recovery(self.present(), &bounds, threads)?;
-        let progress = search.advance(u64::MAX)?;
-        let can_progress = progress.end == Some(SearchEnd::Found);
-        let report = search.report();
-
-        let mut output = vec![report.answer(catalog)];
-        output.extend(report.lines.iter().map(|line| format!("  {line}")));
-        if can_progress {
-            return Ok(lines(output));
-        }
-
-        // Some nodes and requests may finish even in a dead end. A trial run shows which.
-        let now = self.facts();
-        let later = after_trial(self.present(), self.now());
-        output.extend(lasting_doubt(&now, &later).iter().map(|text| catalog.format(text)));
-        output.push(report.tries(catalog));
-
-        for (number, request) in now.clients.newest().rev() {
-            if is_unfulfilled(request, &now) && !ends_in_trial(request, later.clients.get(number)) {
-                output.push(request_line(request, &now, catalog));
+    /// Finds out whether anything can still be chosen or committed.
+    pub(super) fn search_dead_end(&self) -> ViewSearch {
+        let (from, now) = (self.present().fork(), self.facts());
+        Box::pin(async move {
+            pause().await;
+            let bounds = Bounds { states: Some(MAX_STATES), ..search::dead_end_bounds_from(&*from) };
+            let threads = 1;
+            let mut search = Search::dead_end_after_recovery(&*from, &bounds, threads)?;
+            while search.advance(STATES_PER_PAUSE)?.end.is_none() {
+                pause().await;
             }
-        }
-        Ok(lines(output))
+
+            // Some nodes and requests may finish even in a dead end. A trial run shows which.
+            let report = search.report();
+            let can_progress = report.progress.end == Some(SearchEnd::Found);
+            let later = (!can_progress).then(|| after_trial(&*from, now.time));
+            let print: ViewPrinter =
+                Arc::new(move |catalog| describe(&report, &now, later.as_ref(), catalog));
+            Ok(print)
+        })
     }
+}
+
+/// Gives an example run that makes progress. If there is none, `later` is the state after the trial run, and this gives
+/// the extent of the search and the pending requests.
+fn describe(report: &Report, now: &Facts, later: Option<&Facts>, catalog: &MessageCatalog) -> String {
+    let mut output = vec![report.answer(catalog)];
+    output.extend(report.lines.iter().map(|line| format!("  {line}")));
+    let Some(later) = later else { return lines(output) };
+
+    output.extend(lasting_doubt(now, later).iter().map(|text| catalog.format(text)));
+    output.push(report.tries(catalog));
+
+    for (number, request) in now.clients.newest().rev() {
+        if is_unfulfilled(request, now) && !ends_in_trial(request, later.clients.get(number)) {
+            output.push(request_line(request, now, catalog));
+        }
+    }
+    lines(output)
 }
 
 /// Whether a request has neither got a reply nor taken effect.

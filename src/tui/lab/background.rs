@@ -1,9 +1,10 @@
-//! The lab's background work: a long command and the three searches, which get their turns between frames.
+//! The lab's background work: a long command and the searches, which get their turns between frames.
 
 use super::Lab;
 use super::outlook::OutlookPane;
 use super::poll::Poll;
 use super::search::SearchTask;
+use super::show::PendingView;
 use super::verdicts::VerdictsPane;
 use crate::search::background::LONG_SEARCH_SECONDS;
 use std::time::Duration;
@@ -21,6 +22,7 @@ pub(super) struct Searches {
     pub condition: Option<SearchTask>,
     pub outlook: OutlookPane,
     pub verdicts: VerdictsPane,
+    pub view: Option<PendingView>,
 }
 
 impl Lab {
@@ -28,7 +30,7 @@ impl Lab {
     pub fn next_poll_in(&self) -> Option<Duration> {
         if self.is_running() {
             Some(SLICE_PAUSE)
-        } else if self.is_searching() || self.is_seeking_way() {
+        } else if self.is_searching() || self.is_seeking_way() || self.searches.view.is_some() {
             Some(SEARCH_POLL)
         } else {
             None
@@ -41,7 +43,10 @@ impl Lab {
             return self.run_slice(SLICE);
         }
 
-        let mut poll = self.poll_search(elapsed);
+        let mut poll = self.poll_view();
+        if poll == Poll::Idle {
+            poll = self.poll_search(elapsed);
+        }
         if poll == Poll::Idle {
             poll = self.poll_verdicts(elapsed);
         }

@@ -21,4 +21,5 @@ mod requests;
 mod saved_runs;
 mod separate_roles;
 mod slow_links;
+mod slow_views;
 mod undo;

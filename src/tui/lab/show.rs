@@ -1,0 +1,80 @@
+//! The lab's `:show`, which prints a view as the notice.
+//!
+//! A view that needs a search, such as `dead-end`, is worked out in the background. Any key stops it.
+
+use super::poll::Poll;
+use super::{Lab, Notice};
+use crate::history::MomentId;
+use crate::i18n::{Language, MessageCatalog};
+use crate::model::{Diagnostic, UiText};
+use crate::search::Background;
+use crate::search::background::run_or_spawn;
+use crate::session::show::ViewPrinter;
+use crate::sim::script::Placed;
+use std::fmt;
+
+/// A view whose search is running.
+pub(super) struct PendingView {
+    /// The command as it was typed.
+    line: String,
+    language: Language,
+    /// The step that the view is about, as [`Lab::origin`] gives it.
+    origin: (MomentId, usize),
+    search: Background<Option<Result<ViewPrinter, Diagnostic>>>,
+}
+
+impl fmt::Debug for PendingView {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&self.line)
+    }
+}
+
+impl Lab {
+    /// Prints the view that a typed line asks for, or starts its search.
+    pub(super) fn show_view(&mut self, view: Option<&Placed>, line: &str, catalog: &MessageCatalog) {
+        self.searches.view = None;
+        let Some(search) = view.and_then(|view| self.session.start_view(view, catalog)) else {
+            return self.print(self.session.show(view, catalog));
+        };
+
+        match run_or_spawn(search, 1) {
+            Ok(result) => self.print(result.map(|print| print(catalog))),
+            Err(search) => {
+                self.pause();
+                self.notice = Some(about_line("show.searching", line));
+                let (language, origin) = (catalog.language, self.origin());
+                self.searches.view = Some(PendingView { line: line.into(), language, origin, search });
+            }
+        }
+    }
+
+    /// Prints the pending view if its search has ended. It is dropped if the lab has moved to another step.
+    pub(super) fn poll_view(&mut self) -> Poll {
+        let Some(view) = self.searches.view.take() else { return Poll::Idle };
+        if view.origin != self.origin() {
+            return Poll::Finished;
+        }
+
+        let (Some(result), _) = view.search.poll() else {
+            self.searches.view = Some(view);
+            return Poll::Running;
+        };
+        self.print(result.map(|print| print(view.language.catalog())));
+        Poll::Finished
+    }
+
+    /// Stops the search for a view. Returns false if there is none.
+    pub(super) fn stop_view(&mut self) -> bool {
+        let Some(view) = self.searches.view.take() else { return false };
+        self.notice = Some(about_line("show.search-stopped", &view.line));
+        true
+    }
+
+    fn print(&mut self, text: Result<String, Diagnostic>) {
+        self.notice = Some(text.map_or_else(|error| Notice::Stopped(error.into()), Notice::Text));
+    }
+}
+
+fn about_line(key: &'static str, line: &str) -> Notice {
+    Notice::Info(UiText::plain(key).with("line", line.to_string()))
+}
