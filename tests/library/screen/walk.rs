@@ -4,6 +4,15 @@
 //! into each phase, the walk branches into each fault, and then plays on. [`frame`] replays the raw steps behind each
 //! screen, and each [`rule`] compares the screen with them. [`free_play`] and [`impatience`] leave the tour. No
 //! case is excused, but a [new seed](crate::common::seeds) may find a few untidy screens.
+//!
+//! | Where | Tour | Free play | Impatient play |
+//! |---|---|---|---|
+//! | `cargo test` | A sample | 8 runs | 4 runs |
+//! | `.ci/run` | Every single fault | 400 runs, in which every rule must apply | 80 runs |
+//! | The soak | Also pairs of faults at other sizes, and the other protocols | 2,000 runs | 1,000 runs |
+//!
+//! `SYNOD_WALK_STRIDE=20` takes every twentieth branch, `SYNOD_WALK_SEED` and `SYNOD_WALK_RUNS` choose other runs, and
+//! `SYNOD_WALK_RULE=Tracker` checks only the rules whose description contains that text.
 
 use crate::common::random::Numbers;
 use crate::common::seeds::Seed;
