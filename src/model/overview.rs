@@ -152,6 +152,8 @@ pub struct Round {
     pub(crate) is_split_vote: bool,
     /// Whether a higher ballot has preempted it, although its owner still counts replies.
     pub(crate) is_preempted: bool,
+    /// Whether its value is chosen, although it is stuck.
+    pub(crate) has_chosen: bool,
     /// Which messages are its own.
     pub(crate) topic: Topic,
     /// The client's request that it serves, if there is one.

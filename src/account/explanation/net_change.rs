@@ -7,7 +7,9 @@
 
 use crate::account::order::Occurrence;
 use crate::account::statement::Detail;
-use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, acknowledges_heartbeat};
+use crate::account::{
+    Account, Form, Narrator, Rank, Scene, Sentence, Statement, Weight, acknowledges_heartbeat,
+};
 use crate::history::timeline::Timeline;
 use crate::model::text::join;
 use crate::model::{Datum, Event};
@@ -153,13 +155,46 @@ fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
 /// Merges statements that only their causes keep apart. An explanation has at most one cause, and a small screen omits
 /// that too, so they would read as the same sentence twice.
 pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
-    merge_by(statements, |one, other| {
-        one.outcome(Form::Brief).shared_subject(&other.outcome(Form::Brief))?;
+    merge_by(statements, merged_without_cause)
+}
 
-        let mut without_cause = one.clone();
-        without_cause.cause = Detail::Omitted;
-        without_cause.merged_with(other)
+/// Merges the statement about the first step that violates a guarantee with its lookalikes, so that the outcome names all
+/// nodes that did the same.
+///
+/// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a last
+/// step keeps its own statement, because it is then the subject of the explanation.
+pub(super) fn join_violator(statements: Vec<Statement>, accounts: &[Account]) -> Vec<Statement> {
+    let Some(position) = accounts.iter().position(|account| !account.step.violations().is_empty()) else {
+        return statements;
+    };
+    let step = accounts[position].step.number;
+    let is_last = position + 1 == accounts.len();
+    let is_of_step =
+        |statement: &Statement| statement.occurrences.iter().any(|occurrence| occurrence.step == step);
+
+    merge_by(statements, |earlier, later| {
+        let (violator, other) = if is_of_step(earlier) { (earlier, later) } else { (later, earlier) };
+        if !is_of_step(violator) {
+            return None;
+        }
+
+        let named_cause = violator.cause().and_then(Sentence::naming_its_node);
+        if named_cause.is_none() && is_last {
+            return None;
+        }
+        let mut merged = merged_without_cause(violator, other)?;
+        merged.cause = named_cause.map_or(Detail::Omitted, Detail::Other);
+        Some(merged)
     })
+}
+
+/// One statement for two that read the same apart from their nodes and causes.
+fn merged_without_cause(one: &Statement, other: &Statement) -> Option<Statement> {
+    one.outcome(Form::Brief).shared_subject(&other.outcome(Form::Brief))?;
+
+    let mut without_cause = one.clone();
+    without_cause.cause = Detail::Omitted;
+    without_cause.merged_with(other)
 }
 
 /// Merges statements of a rank with others that say the same, without their causes and with this part of their

@@ -7,6 +7,7 @@ use super::State;
 use super::screen_keys::{help_keys, key_label, screen_binding};
 use super::screens::Screen;
 use crate::i18n::text_layout::cut;
+use crate::model::Facts;
 use crate::model::text::grouped;
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::lab::context::Context;
@@ -162,17 +163,17 @@ fn room(screen: Rect) -> Size {
 fn pages(state: &State, room: Size) -> Vec<Page> {
     match state.screens.below_help() {
         Screen::Lab(lab) => lab_pages(state, lab, room),
-        Screen::Lesson(_) => lesson_pages(state, room),
+        Screen::Lesson(lesson) => lesson_pages(state, &lesson.runner.facts(), room),
         _ => paginate(vec![vec![key_rows(state)]], state, room),
     }
 }
 
 /// The marks stand beside the keys if there is room. Keys that do not fit into their column continue above the marks.
-fn lesson_pages(state: &State, room: Size) -> Vec<Page> {
+fn lesson_pages(state: &State, facts: &Facts, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool| {
         let mut keys = vec![heading(state.catalog().get("lab.keys-all"))];
         keys.extend(key_rows(state));
-        let [_, messages] = marks::help_sections(state.theme, state.catalog());
+        let messages = marks::of_lesson(facts, state.theme, state.catalog());
 
         let mut left = split(keys, room.height.into());
         left.push(messages);
@@ -188,7 +189,8 @@ fn lesson_pages(state: &State, room: Size) -> Vec<Page> {
 fn lab_pages(state: &State, lab: &Lab, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool, is_short: bool| {
         let mut left = sections_of(lab_rows(state, lab, is_short));
-        let [nodes, messages] = marks::help_sections(state.theme, state.catalog());
+        let nodes = marks::of_nodes(lab.facts.profile, state.theme, state.catalog());
+        let messages = marks::of_messages(lab.facts.profile, state.theme, state.catalog());
         if !has_two_columns {
             left.extend([nodes, messages]);
             return paginate(vec![left], state, room);

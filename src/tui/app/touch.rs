@@ -84,9 +84,8 @@ fn other_actions(state: &State) -> Panel {
         choice("detail", catalog.get("keys.words"), UiCommand::ToggleDetail),
         choice("theme", catalog.get("keys.theme"), UiCommand::Theme),
     ]);
-    if let Screen::Lesson(_) = state.screens.below_help() {
-        let [_, messages] = marks::help_sections(state.theme, catalog);
-        for row in messages {
+    if let Screen::Lesson(lesson) = state.screens.below_help() {
+        for row in marks::of_lesson(&lesson.runner.facts(), state.theme, catalog) {
             let look = if row.label.is_empty() { Look::Heading } else { Look::Dim };
             panel.add([Item::text(look, format!("{} {}", row.label, row.description).trim_start())]);
         }

@@ -103,7 +103,7 @@ impl Lab {
     /// The request that `→` sends unasked: the first one of a run that cannot begin without it. The screen announces it.
     pub(crate) fn opening_request(&self) -> Option<Event> {
         let has_had_requests = !self.facts.clients.is_empty();
-        if self.shows_trace() || has_had_requests || self.mode.mission().is_some() {
+        if self.shows_trace() || self.is_replaying() || has_had_requests || self.mode.mission().is_some() {
             return None;
         }
 

@@ -2,14 +2,13 @@
 
 use crate::diagram::sequence::lanes::Symbol;
 use crate::i18n::MessageCatalog;
+use crate::model::{Activity, Facts, Profile};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::HelpRow;
 
-/// The marks of nodes and logs, and those of messages, each below a heading.
-pub(crate) fn help_sections(theme: Theme, catalog: &MessageCatalog) -> [Vec<HelpRow>; 2] {
+/// The marks of nodes and logs, below a heading.
+pub(crate) fn of_nodes(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
     let glyphs = theme.glyphs;
-    let symbol = |symbol: Symbol| symbol.character(!glyphs.is_unicode).to_string();
-    let arrow = |tail, line, head| symbol(tail) + &symbol(line).repeat(3) + &symbol(head);
     let (timer_bar, _) = glyphs.gauge;
 
     let nodes = vec![
@@ -27,6 +26,30 @@ pub(crate) fn help_sections(theme: Theme, catalog: &MessageCatalog) -> [Vec<Help
         (glyphs.selected.into(), "map.mark-next-index"),
         (glyphs.overwritten.into(), "map.mark-mismatch"),
     ];
+    nodes.into_iter().map(|(label, key)| row(label, key, profile, catalog)).collect()
+}
+
+/// The marks of a lesson's picture, below a heading: those of messages, and a filled card if there is one.
+pub(crate) fn of_lesson(facts: &Facts, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
+    let mut rows = of_messages(facts.profile, theme, catalog);
+    if facts.nodes.iter().any(|node| node.up && node.status.doing == Activity::Leads) {
+        rows[0].description = catalog.get("map.mark-picture").into();
+        // Among the arrows, the leader's dot would be taken for a sender.
+        let card = if theme.has_backgrounds() && theme.glyphs.is_unicode {
+            "███"
+        } else {
+            theme.glyphs.leader
+        };
+        rows.insert(1, row(card.into(), "map.mark-leader", facts.profile, catalog));
+    }
+    rows
+}
+
+/// The marks of messages, below a heading.
+pub(crate) fn of_messages(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
+    let symbol = |symbol: Symbol| symbol.character(!theme.glyphs.is_unicode).to_string();
+    let arrow = |tail, line, head| symbol(tail) + &symbol(line).repeat(3) + &symbol(head);
+
     let messages = vec![
         (String::new(), "map.mark-messages"),
         ("[  ]".into(), "map.mark-slot"),
@@ -42,7 +65,12 @@ pub(crate) fn help_sections(theme: Theme, catalog: &MessageCatalog) -> [Vec<Help
         (symbol(Symbol::Wall), "map.mark-wall"),
         ("A B".into(), "map.mark-groups"),
     ];
+    messages.into_iter().map(|(label, key)| row(label, key, profile, catalog)).collect()
+}
 
-    let row = |(label, key)| HelpRow { label, description: catalog.get(key).into(), command: None };
-    [nodes, messages].map(|marks| marks.into_iter().map(row).collect())
+/// Where a mark means something else in a protocol, the catalog has its key with the protocol's name appended.
+fn row(label: String, key: &str, profile: &Profile, catalog: &MessageCatalog) -> HelpRow {
+    let own_key = format!("{key}-{}", profile.name);
+    let description = catalog.get(if catalog.has(&own_key) { &own_key } else { key });
+    HelpRow { label, description: description.into(), command: None }
 }

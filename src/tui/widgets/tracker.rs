@@ -244,10 +244,12 @@ impl Writer<'_> {
         }
 
         if let RoundState::Stuck(reason) = &round.state {
-            parts.push(vec![Span::styled(
-                format!("{} {}", theme.glyphs.no, self.format(reason)),
-                theme.bad.not_bold(),
-            )]);
+            let (mark, style) = if round.has_chosen {
+                (theme.glyphs.yes, theme.good())
+            } else {
+                (theme.glyphs.no, theme.bad)
+            };
+            parts.push(vec![Span::styled(format!("{mark} {}", self.format(reason)), style.not_bold())]);
         }
         parts.join(&Span::styled(format!(" {} ", theme.glyphs.selected), theme.dim))
     }

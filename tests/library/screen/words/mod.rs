@@ -1,6 +1,7 @@
 //! What the lab says about a run: explanations, answers, hints and captions.
 
 mod captions;
+mod complete_words;
 mod explained_parts;
 mod explanations;
 mod false_sentences;

@@ -346,7 +346,7 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     };
 
     Some(match (rule, part) {
-        ("execute", "conflict") => {
+        ("execute", "conflict" | "conflict-named") => {
             let log = claim.now().node(claim.node("other")).unwrap().log().unwrap();
             let rival = log.entry(claim.number("place")).and_then(|entry| entry.command.as_ref());
             let has_lost_disk =

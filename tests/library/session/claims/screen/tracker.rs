@@ -60,6 +60,8 @@ pub fn check(key: &str) -> Option<Check> {
         "count-finished" => |claim| claim.is("missing", unfinished_participants(claim).len()),
         "count-beaten" => return dead_end("has-too-few"),
         "down" => |claim| !claim.node("node").up,
+        "chosen" => has_majority_accepted,
+        "chosen-unknown" => |claim| has_majority_accepted(claim) && !knows(claim, claim.node("node")),
         "coming" => is_count_in_flight,
         name => return dead_end(name),
     })
@@ -145,6 +147,10 @@ fn is_count_of_acceptors(claim: Claim<'_>) -> bool {
     };
     claim.is("have", claim.raw.acceptances(&ballot, &slot))
         && claim.is("needed", options::acceptors(claim.now()).len() / 2 + 1)
+}
+
+fn has_majority_accepted(claim: Claim<'_>) -> bool {
+    2 * claim.raw.acceptances(&claim.value("ballot"), &Datum::Nothing) > options::acceptors(claim.now()).len()
 }
 
 /// The ballots in which a value was ever accepted for the claim's slot, from the lowest.
