@@ -63,7 +63,7 @@ def finish_lesson(thumb: Thumb) -> None:
             acted_on = page
             thumb.tap("next", "time-out|crash|request|restart", "hint")
         else:
-            thumb.tap("hint", "next")
+            thumb.tap("solution", "hint", "next")
     raise AssertionError(f"stuck on {thumb.now['page']}")
 
 
