@@ -63,6 +63,29 @@ fn the_home_screen_resumes_the_last_lab() {
 }
 
 #[test]
+fn save_and_open_read_a_path_in_the_same_way() {
+    let state = folder();
+    let home = state.path().join("home");
+    std::fs::create_dir_all(home.join("My Runs")).unwrap();
+    let variables = [("HOME", home.to_str().unwrap())];
+    let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "raft"], &variables);
+    terminal.see("? help");
+
+    for (typed, file) in [
+        ("~/a.synod", "home/a.synod"),
+        ("\"home/My Runs/b.synod\"", "home/My Runs/b.synod"),
+        ("'~/My Runs/c.synod'", "home/My Runs/c.synod"),
+        ("~/My\\ Runs/d.synod", "home/My Runs/d.synod"),
+        ("~Ann's run.synod", "~Ann's run.synod"),
+    ] {
+        terminal.get(&format!(":save {typed}\r"), "Saved as");
+        assert!(state.path().join(file).is_file(), "{typed}");
+        terminal.get(&format!(":save {typed}\r"), "already exists");
+        terminal.get(&format!(":open {typed}\r"), "Opened");
+    }
+}
+
+#[test]
 fn a_journal_write_failure_is_reported_once() {
     let state = folder();
     std::fs::write(state.path().join("state"), "no folder").unwrap();

@@ -30,6 +30,11 @@ pub fn home() -> Option<PathBuf> {
     Some(strategy.state_dir().unwrap_or_else(|| strategy.data_dir()).join("synod"))
 }
 
+/// The user's home folder.
+pub fn user_home() -> Option<PathBuf> {
+    std::env::home_dir()
+}
+
 /// Reads a file that the user has named, up to [`MAX_BYTES`]. It may be a pipe or an endless device.
 pub fn read(path: &str) -> Result<Vec<u8>, Diagnostic> {
     // One byte more than the limit shows that the file exceeds it.

@@ -71,6 +71,12 @@ pub fn home() -> Option<PathBuf> {
     Some(PathBuf::from("synod"))
 }
 
+/// The user's home folder, which a browser does not have.
+#[cfg(feature = "screen")]
+pub fn user_home() -> Option<PathBuf> {
+    None
+}
+
 /// Reads one of the program's own files.
 pub fn read_state_file(path: &Path) -> io::Result<Vec<u8>> {
     match file_system().files.get(path) {
