@@ -2,7 +2,7 @@
 //!
 //! The record name of an external lesson includes its title because two teachers may choose the same id.
 //! However, titles change, and version 0.2.0 used the id alone. A record is therefore also matched by its id
-//! and the ids of its tasks.
+//! and the texts of its tasks, or by the ids of its tasks if it is too old to have hashes of the texts.
 
 use super::record::{END, LessonRecord, Progress, lesson_id};
 use crate::lesson::Lesson;
@@ -21,16 +21,20 @@ impl Progress {
             return None;
         }
 
-        // The bare id sorts first, so a search from the back prefers a name with a title.
-        let mut records = self.lessons.iter();
-        let (name, _) =
-            records.rfind(|(name, record)| lesson_id(name) == id && belongs_to(record, lesson))?;
+        let with_id = self.lessons.iter().filter(|(name, _)| lesson_id(name) == id);
+        let matching = with_id.filter_map(|(name, record)| {
+            let has_texts = record.has_texts_of(lesson);
+            has_texts.unwrap_or_else(|| has_tasks_of(record, lesson)).then_some((has_texts.is_some(), name))
+        });
+
+        // Texts are better evidence than ids. The bare id sorts first, so a name with a title is preferred.
+        let (_, name) = matching.max()?;
         Some(name)
     }
 }
 
 /// Whether at least half of the tasks in a record belong to this lesson.
-fn belongs_to(record: &LessonRecord, lesson: &Lesson) -> bool {
+fn has_tasks_of(record: &LessonRecord, lesson: &Lesson) -> bool {
     let mut recorded_tasks: Vec<&String> = record.hints.keys().chain(record.answers.keys()).collect();
 
     // The current task counts too, except for the two positions that occur in the records of any lesson.

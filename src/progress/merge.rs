@@ -7,7 +7,7 @@ use crate::practice::{Mastery, MasteryByRule};
 
 impl Progress {
     /// Adds the results of another copy. Where both have an answer to the same question, this one keeps its own.
-    pub(crate) fn merge(&mut self, other: Progress) {
+    pub fn merge(&mut self, other: Progress) {
         self.merge_practice(other.practice());
         for (name, record) in other.lessons {
             let existing = self.lessons.remove(&name).unwrap_or_default();
@@ -92,13 +92,19 @@ fn is_further(record_name: &str, task: Option<&str>, other: Option<&str>) -> boo
     lesson.record_name() == record_name && lesson.task(task) > lesson.task(other)
 }
 
-/// Takes the streak from the copy that was practiced last. The copies may share answers, so the counts are not added.
+/// Takes the streak from the copy that was practiced last, but only a mistake on a later day ends a mastery. The copies
+/// may share answers, so the counts are not added.
 fn merge_mastery(existing: Mastery, other: Mastery) -> Mastery {
     let right = existing.right.max(other.right);
     let asked = existing.asked.max(other.asked);
 
     // On the same day, the copy with more answers is the later one.
     let is_other_later = (other.day, other.asked) > (existing.day, existing.asked);
-    let latest = if is_other_later { other } else { existing };
-    Mastery { right, asked, ..latest }
+    let (earlier, later) = if is_other_later { (existing, other) } else { (other, existing) };
+    let day = later.day;
+
+    let has_mistake = later.streak == 0 || !later.missed.is_empty();
+    let is_forgotten = has_mistake && later.day > earlier.day;
+    let keeps_earlier = earlier.is_mastered() && !later.is_mastered() && !is_forgotten;
+    Mastery { right, asked, day, ..if keeps_earlier { earlier } else { later } }
 }

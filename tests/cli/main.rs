@@ -50,6 +50,7 @@ mod printed_commands;
 mod progress;
 mod progress_class;
 mod progress_merge;
+mod progress_titles;
 mod saved_runs;
 mod script_notations;
 mod script_status;

@@ -1,12 +1,14 @@
 //! Progress only grows: with two programs running at once, and when another file is imported.
 
 use crate::common::program::isolated;
+use crate::common::tier::by_tier;
 use crossterm::event::{KeyCode, KeyEvent};
 use proptest::prelude::*;
 use std::path::Path;
 use std::process::Output;
 use synod::i18n::Language;
 use synod::lesson::library;
+use synod::practice::{Mastery, MasteryByRule};
 use synod::progress::record::{LessonRecord, Progress};
 use synod::storage::settings::Settings;
 use synod::tui::app::{State, update};
@@ -63,6 +65,139 @@ proptest! {
             prop_assert_eq!(&file.lessons[LESSON], &expected);
         }
     }
+}
+
+const RULE: &str = "terms";
+const TASKS: [&str; 3] = ["one", "two", "three"];
+
+fn any_record() -> impl Strategy<Value = LessonRecord> {
+    let task = (any::<bool>(), prop::option::of(prop::sample::select(&["right", "wrong", "also-wrong"][..])));
+    (any::<bool>(), prop::array::uniform3(task)).prop_map(|(finished, tasks)| {
+        let mut record = LessonRecord { finished, ..LessonRecord::default() };
+        for (task, (is_solved, option)) in TASKS.into_iter().zip(tasks) {
+            if is_solved {
+                record.others.insert(format!("solved-{task}"), true.into());
+                record.others.insert(format!("exercise-{task}"), true.into());
+            }
+            if let Some(option) = option {
+                record.answer(task, option, option == "right");
+            }
+        }
+        record
+    })
+}
+
+/// The result of some answers about a rule with two traps, each with its day.
+fn any_practice() -> impl Strategy<Value = MasteryByRule> {
+    let answer = (1..5u64, prop::sample::select(&["a", "b"][..]), prop::bool::weighted(0.85));
+    prop::collection::vec(answer, 0..7).prop_map(|mut answers| {
+        answers.sort_by_key(|(day, ..)| *day);
+        let mut practice = MasteryByRule::default();
+        for (day, trap, is_right) in answers {
+            // The real rule keeps traps that were never asked, so only the other one can be mastered.
+            practice.take("another-rule", trap, is_right, day);
+            practice.take(RULE, trap, is_right, day);
+        }
+        practice
+    })
+}
+
+fn any_progress() -> impl Strategy<Value = Progress> {
+    let names = prop::sample::select(&[LESSON, "own/a-title"][..]).prop_map(String::from);
+    (prop::collection::btree_map(names, any_record(), 0..3), any_practice()).prop_map(
+        |(lessons, practice)| {
+            let mut progress = Progress { lessons, ..Progress::default() };
+            progress.others.insert("practice".into(), toml::Value::try_from(practice).unwrap());
+            progress
+        },
+    )
+}
+
+/// Whether a copy shows that a mastered rule was forgotten.
+fn ends_mastery(copy: &Mastery, mastered: &Mastery) -> bool {
+    copy.day > mastered.day && (copy.streak == 0 || !copy.missed.is_empty())
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: by_tier(300, 20_000), failure_persistence: None, ..ProptestConfig::default() })]
+
+    /// Each step merges one of the remaining copies into another, so every order and grouping occurs.
+    #[test]
+    fn no_order_of_merging_loses_a_result(
+        copies in prop::collection::vec(any_progress(), 2..5),
+        order in prop::array::uniform3(any::<[prop::sample::Index; 2]>()),
+    ) {
+        let mut remaining = copies.clone();
+        for [giver, receiver] in &order[..copies.len() - 1] {
+            let given = remaining.remove(giver.index(remaining.len()));
+            let receiver = receiver.get_mut(&mut remaining);
+            let before = receiver.clone();
+            receiver.merge(given);
+
+            for (name, record) in &before.lessons {
+                for (task, first) in &record.answers {
+                    let kept = &receiver.lessons[name].answers[task];
+                    prop_assert_eq!((&kept.option, kept.right), (&first.option, first.right));
+                }
+            }
+        }
+
+        let merged = &remaining[0];
+        for (name, record) in copies.iter().flat_map(|copy| &copy.lessons) {
+            let kept = &merged.lessons[name];
+            prop_assert!(kept.finished || !record.finished);
+            prop_assert!(record.others.iter().all(|(mark, value)| kept.others.get(mark) == Some(value)));
+            prop_assert!(record.answers.keys().all(|task| kept.answers.contains_key(task)));
+        }
+
+        for (rule, kept) in &merged.practice().rules {
+            let all: Vec<Mastery> = copies.iter().filter_map(|copy| copy.practice().rules.remove(rule)).collect();
+            let mut mastered = all.iter().filter(|mastery| mastery.is_mastered()).peekable();
+            prop_assert!(mastered.peek().is_some() || !kept.is_mastered(), "no copy has mastered {}", rule);
+
+            let is_lasting = mastered.any(|mastery| !all.iter().any(|copy| ends_mastery(copy, mastery)));
+            prop_assert!(kept.is_mastered() || !is_lasting, "{:?} became {:?}", all, kept);
+        }
+    }
+}
+
+#[test]
+fn only_a_mistake_on_a_later_day_ends_a_mastery() {
+    let with_rule = |fields: &str| {
+        let text = Progress::default().text().replace("[lessons]", &format!("[practice.{RULE}]\n{fields}"));
+        Progress::read(&text).unwrap()
+    };
+    let mastered = with_rule("right = 5\nasked = 5\nstreak = 5\nday = 10");
+
+    for (other, stays) in [
+        ("right = 1\nasked = 1\nstreak = 1\nday = 11\nunmet = ['a']", true),
+        ("right = 5\nasked = 6\nstreak = 0\nday = 10\nmissed = ['a']", true),
+        ("right = 0\nasked = 1\nstreak = 0\nday = 11", false),
+        ("right = 1\nasked = 2\nstreak = 1\nday = 11\nmissed = ['a']", false),
+    ] {
+        for [mut receiver, giver] in
+            [[mastered.clone(), with_rule(other)], [with_rule(other), mastered.clone()]]
+        {
+            receiver.merge(giver);
+            assert_eq!(receiver.practice().is_mastered(RULE), stays, "{other}");
+        }
+    }
+}
+
+#[test]
+fn the_start_names_the_command_that_imports_a_file_without_its_last_line() {
+    let folder = folder(&HERE[..HERE.find("# The end").unwrap()], "");
+    let (_, warning) = Progress::open(Some(folder.path()));
+    let aside = folder.path().join("progress.damaged-1.toml").display().to_string();
+    let said = Language::En.catalog().format(&warning.unwrap());
+    assert!(said.contains(&format!("synod progress import \"{aside}\"")), "{said}");
+
+    let output = progress(folder.path(), &["import", &aside]);
+    assert!(
+        output.status.success() && String::from_utf8_lossy(&output.stdout).contains("cut off"),
+        "{output:?}"
+    );
+    assert_eq!(stored(folder.path()), Progress::read(HERE).unwrap());
 }
 
 #[test]
