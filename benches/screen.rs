@@ -32,8 +32,8 @@ use synod::tui::app::{State, view};
 use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
-/// Text in the footers of both programs, which appears when the first frame is complete.
-const MARK: &str = "quit";
+/// Text in the footer of every screen of both programs, which appears when the first frame is complete.
+const MARK: &str = "help";
 /// Every frame begins with the sequence for a synchronized update. A frame without changes is not written.
 const FRAME_START: &str = "\x1b[?2026h";
 /// A program without output for this long is idle.
