@@ -10,7 +10,7 @@ use crate::judge::{input, verdict};
 use crate::model::decoding::decode;
 use crate::model::{Diagnostic, UiText};
 use crate::progress::record::Progress;
-use crate::progress::store::{FILE, read_progress_file};
+use crate::progress::store::{FILE, read_for_import};
 use crate::session::Session;
 use crate::storage::files::{self, AtomicFile};
 use crate::tui::home::navigation::show_home;
@@ -24,9 +24,9 @@ const SEARCHED_BYTES: u64 = 65_536;
 /// Opens the chosen files. Several are exports of progress, or the logs of several nodes.
 pub fn open(state: &mut State, names: &[String]) {
     let Some(first) = names.first() else { return };
-    let exports: Vec<_> = names.iter().map(read_progress_file).collect();
+    let exports: Vec<_> = names.iter().map(|name| read_for_import(name)).collect();
     // Any JSON object reads as empty progress, even a node's log of one line.
-    let is_export = |progress: &Progress| names.len() == 1 || has_results(progress);
+    let is_export = |(progress, _): &(Progress, _)| names.len() == 1 || progress.has_results();
     if exports.iter().flatten().any(is_export) || names.iter().any(|name| looks_like_export(name)) {
         return import_progress(state, exports);
     }
@@ -36,10 +36,6 @@ pub fn open(state: &mut State, names: &[String]) {
     if let Err(error) = result {
         state.notice = Some(error.what);
     }
-}
-
-fn has_results(progress: &Progress) -> bool {
-    !progress.lessons.is_empty() || !progress.practice().rules.is_empty()
 }
 
 /// Whether a file is meant as progress, even if it is damaged or from a newer version. Unlike a lesson, it has no tasks.
@@ -52,15 +48,15 @@ fn looks_like_export(name: &str) -> bool {
 
 /// Merges the exports that could be read, and says what is wrong with the first that could not. A merge closes the
 /// current screen, because that may depend on the old progress.
-fn import_progress(state: &mut State, exports: Vec<Result<Progress, Diagnostic>>) {
+fn import_progress(state: &mut State, exports: Vec<Result<(Progress, Option<UiText>), Diagnostic>>) {
     let mut warning = None;
     for export in exports {
         let problem = match export {
-            Ok(progress) => {
+            Ok((progress, notice)) => {
                 address::close(state);
                 let unsaved = store(state).take_in(progress);
                 show_home(state);
-                unsaved
+                unsaved.or(notice)
             }
             Err(error) => Some(error.what),
         };
@@ -124,7 +120,7 @@ fn open_lesson_or_run(state: &mut State, name: &str) -> Result<(), Diagnostic> {
 /// Writes the learner's progress to a file, so that it can be imported elsewhere.
 pub fn export_progress(state: &mut State) {
     let progress = store(state).progress();
-    if !has_results(progress) {
+    if !progress.has_results() {
         state.notice = Some(UiText::plain("browser.nothing"));
         return;
     }

@@ -174,7 +174,9 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
     };
     let damaged = export("one-server").replace("true", "tr");
     let newer = export("one-server").replace("schema = 1", "schema = 2");
+    let cut_off = export("one-server").replace("# The end", "# The");
     let cases = [
+        (vec![cut_off, export("quorum")], 2, "0.toml seems to be cut off"),
         (vec![export("quorum"), export("one-server")], 2, "Progress imported."),
         (vec![damaged.clone(), export("quorum")], 1, "0.toml is corrupted at line"),
         (vec![damaged], 0, "0.toml is corrupted at line"),
