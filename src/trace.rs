@@ -14,29 +14,40 @@ use crate::sim::script::resolve::line_of;
 use crate::sim::{Simulation, Step};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
+use std::fmt;
 
 /// The trace of the path from the start to `to`.
 pub fn trace(history: &History, to: MomentId) -> String {
-    write_trace(history, to, Writer::default())
+    Trace { history, to, is_compact: false }.to_string()
 }
 
-/// Like [`trace`], but a state lists only the new entries of its log, so long logs are not repeated in every step.
-#[cfg(feature = "terminal")]
-pub(crate) fn compact_trace(history: &History, to: MomentId) -> String {
-    write_trace(history, to, Writer { is_compact: true, ..Writer::default() })
+/// A trace that is made step by step while it is written, because it can be far larger than its run.
+pub(crate) struct Trace<'a> {
+    pub history: &'a History,
+    /// The last moment.
+    pub to: MomentId,
+    /// Whether a state lists only the new entries of its log, so that long logs are not repeated in every step.
+    pub is_compact: bool,
 }
 
-fn write_trace(history: &History, to: MomentId, mut writer: Writer) -> String {
-    let mut sim = history.start();
-    let path: Vec<(MomentId, &Moment)> =
-        history.path(to).into_iter().filter_map(|id| Some((id, history.moment(id)?))).collect();
+impl fmt::Display for Trace<'_> {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Trace { history, to, is_compact } = *self;
+        let mut sim = history.start();
+        let path: Vec<(MomentId, &Moment)> =
+            history.path(to).into_iter().filter_map(|id| Some((id, history.moment(id)?))).collect();
+        writeln!(out, "{}", header(&*sim, &path))?;
 
-    writer.write_line(&header(&*sim, &path));
-    for (id, moment) in path {
-        let step = sim.apply(&moment.event, moment.time).expect("a moment of the history can be replayed");
-        writer.write_event(&step, id, &moment.line.to_string(), &*sim);
+        let mut writer = Writer { is_compact, ..Writer::default() };
+        for (id, moment) in path {
+            let step =
+                sim.apply(&moment.event, moment.time).expect("a moment of the history can be replayed");
+            writer.write_event(&step, id, &moment.line.to_string(), &*sim);
+            out.write_str(&writer.text)?;
+            writer.text.clear();
+        }
+        Ok(())
     }
-    writer.text
 }
 
 /// A two-line trace of a single step: a header with the state of its node, and the step. Other nodes are
@@ -58,7 +69,7 @@ pub(crate) fn single(before: &dyn Simulation, step: &Step) -> [Value; 2] {
     [header, serde_json::from_str(&writer.text).unwrap_or_default()]
 }
 
-/// Collects the lines of a trace.
+/// Collects the lines of the steps of a trace.
 #[derive(Default)]
 struct Writer {
     text: String,

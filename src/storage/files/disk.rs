@@ -3,6 +3,7 @@
 use super::{Kind, MAX_BYTES, read_error, too_large, write_error};
 use crate::model::Diagnostic;
 use etcetera::BaseStrategy;
+use std::fmt::Display;
 use std::fs::TryLockError;
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
@@ -225,11 +226,11 @@ impl AtomicFile {
     }
 
     /// Writes the file. Fails if it exists and `overwrite` is false.
-    pub fn write(self, text: &str, overwrite: bool) -> Result<(), Diagnostic> {
+    pub fn write(self, text: impl Display, overwrite: bool) -> Result<(), Diagnostic> {
         let result = if self.is_regular {
-            write_and_rename(&self.path, text, overwrite)
+            write_and_rename(&self.path, &text, overwrite)
         } else if overwrite {
-            write_directly(&self.path, text)
+            write_directly(&self.path, &text)
         } else {
             Err(ErrorKind::AlreadyExists.into())
         };
@@ -260,10 +261,10 @@ fn folder_of(path: &Path) -> &Path {
 }
 
 /// Writes the text to a temporary file, and renames that to `path` once it is on the disk.
-fn write_and_rename(path: &Path, text: &str, overwrite: bool) -> io::Result<()> {
+fn write_and_rename(path: &Path, text: &dyn Display, overwrite: bool) -> io::Result<()> {
     remove_abandoned_files(folder_of(path));
 
-    let mut temporary = create_temporary_beside(path)?;
+    let temporary = create_temporary_beside(path)?;
     // The lock shows that the file is in use. Where locks fail, no file counts as abandoned.
     let _ = temporary.as_file().try_lock();
     // The umask has narrowed the old file's permissions. Some file systems cannot set any.
@@ -271,12 +272,19 @@ fn write_and_rename(path: &Path, text: &str, overwrite: bool) -> io::Result<()> 
     if let Ok(existing) = std::fs::metadata(path) {
         let _ = temporary.as_file().set_permissions(existing.permissions());
     }
-    temporary.write_all(text.as_bytes())?;
+    write_buffered(temporary.as_file(), text)?;
     temporary.as_file().sync_all()?;
 
     let file = if overwrite { temporary.persist(path)? } else { temporary.persist_noclobber(path)? };
     unlock(&file);
     Ok(())
+}
+
+/// Writes a text while it is being formatted, so that a long one is never in memory as a whole.
+fn write_buffered(file: &File, text: &dyn Display) -> io::Result<()> {
+    let mut buffered = io::BufWriter::new(file);
+    write!(buffered, "{text}")?;
+    buffered.flush()
 }
 
 /// Removes the temporary files of processes that were killed while saving. Failing to do so is no reason not to save.
@@ -300,8 +308,8 @@ fn is_abandoned(temporary: &Path) -> bool {
 }
 
 /// Writes to a pipe or a device. It is no error if the reader stops reading early.
-fn write_directly(path: &Path, text: &str) -> io::Result<()> {
-    match std::fs::write(path, text) {
+fn write_directly(path: &Path, text: &dyn Display) -> io::Result<()> {
+    match write_buffered(&File::create(path)?, text) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         result => result,
     }
