@@ -1,5 +1,7 @@
 import java.io.IOException;
 import java.io.PrintStream;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -41,7 +43,8 @@ public final class Trace {
     }
 
     public void line(String kind, String node, Map<String, Object> state, Map<String, Object> message, Object... sent) {
-        write(of("time", System.nanoTime() / 1e6, "kind", kind, "node", node, "message", message, "sent",
+        double millisSince1970 = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()) / 1e3;
+        write(of("time", millisSince1970, "kind", kind, "node", node, "message", message, "sent",
                 Arrays.asList(sent), "states", of(node, state)));
     }
 

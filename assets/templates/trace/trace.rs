@@ -21,23 +21,23 @@
 use serde_json::{Value, json};
 use std::io::Write;
 use std::sync::Mutex;
-use std::time::Instant;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 pub struct Trace<W: Write> {
     out: Mutex<W>,
-    start: Instant,
 }
 
 impl<W: Write> Trace<W> {
     pub fn new(out: W, nodes: &[&str]) -> Trace<W> {
-        let trace = Trace { out: Mutex::new(out), start: Instant::now() };
+        let trace = Trace { out: Mutex::new(out) };
         trace.write(&json!({"schema": "consensus-trace/1", "protocol": "raft", "nodes": nodes}));
         trace
     }
 
     pub fn line(&self, kind: &str, node: &str, state: Value, message: Option<Value>, sent: &[Value]) {
+        let since_1970 = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         self.write(&json!({
-            "time": self.start.elapsed().as_secs_f64() * 1000.0, "kind": kind, "node": node, "message": message,
+            "time": since_1970.as_secs_f64() * 1000.0, "kind": kind, "node": node, "message": message,
             "sent": sent, "states": {node: state},
         }));
     }
