@@ -14,7 +14,7 @@ use crate::model::{
     BugSet, Change, Config, Event, Guarantee, Log, NodeFacts, NodeId, NodeSet, Reason, SafetyHistory,
     Violation, safety,
 };
-use crate::protocol::raft::{Message, Out, PROFILE, Raft, Role, Terms, terms};
+use crate::protocol::raft::{Message, Out, PROFILE, Raft, Role, Terms, rules, terms};
 use crate::protocol::{self, Effect, KnownPast, Protocol, RecordedRun, RecordedStep, World};
 use std::mem;
 use std::sync::Arc;
@@ -33,6 +33,23 @@ pub(crate) struct IrregularStep {
     pub violations: Vec<Violation>,
     /// Whether the violations rest on a state that a missing line may have changed.
     pub are_violations_unsure: bool,
+}
+
+impl IrregularStep {
+    /// Why the step is wrong or inconclusive, unless it only violates a guarantee.
+    pub(crate) fn broken_rule(&self) -> Option<&Reason> {
+        self.reasons.first().filter(|reason| reason.broken.is_some())
+    }
+
+    pub(crate) fn is_wrong_restart(&self) -> bool {
+        self.broken_rule().is_some_and(|reason| reason.rule.name == rules::RESTART.name)
+    }
+
+    /// Whether a leader has raised an index without the replies that would allow it.
+    pub(crate) fn lacks_acknowledgment(&self) -> bool {
+        let names = [rules::MATCH.name, rules::COMMIT_BY_MAJORITY.name];
+        self.broken_rule().is_some_and(|reason| names.contains(&reason.rule.name))
+    }
 }
 
 /// How much the reasons of a step say.

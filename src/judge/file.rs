@@ -5,7 +5,7 @@
 //! write them out of order.
 
 use crate::catalog::{SCHEMA, TraceReader};
-use crate::conformance::{LinePreview, Renames, TraceClock, describes_step};
+use crate::conformance::{LinePreview, Renames, TraceClock, describes_step, is_header};
 use crate::i18n::Language;
 use crate::model::Diagnostic;
 use crate::model::decoding::{Decoded, decode};
@@ -13,10 +13,10 @@ use crate::session::describe;
 use crate::storage::files::{self, Kind};
 use crate::storage::lines::{Lines, MAX_LINE_BYTES};
 use serde::de::IgnoredAny;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::io::{self, Cursor, Read};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// The maximum distance, in lines, by which a line may be out of order.
@@ -60,8 +60,28 @@ fn read_error(name: &str, line: usize, error: &io::Error) -> TraceNote {
     }
 }
 
+/// The path of a trace file, and what messages call that file.
+#[derive(Clone)]
+pub(crate) struct NamedPath {
+    pub path: PathBuf,
+    pub name: String,
+}
+
+impl NamedPath {
+    pub fn new(path: impl AsRef<Path>) -> NamedPath {
+        NamedPath { path: path.as_ref().into(), name: display_name(path.as_ref()) }
+    }
+}
+
+/// A path as text. A byte that is not UTF-8 is written like `\xd5`, so that different names stay different.
+pub(crate) fn display_name(path: &Path) -> String {
+    let chunks = path.as_os_str().as_encoded_bytes().utf8_chunks();
+    chunks.map(|chunk| chunk.valid().to_string() + &chunk.invalid().escape_ascii().to_string()).collect()
+}
+
 /// A file or a pipe with a trace.
 pub(super) struct Source {
+    path: PathBuf,
     pub name: String,
     renames: Renames,
     /// `None` for a file, which can simply be opened again.
@@ -77,8 +97,8 @@ struct Pipe {
 }
 
 impl Pipe {
-    fn open(name: &str) -> io::Result<Pipe> {
-        let mut stream = files::lines(name)?;
+    fn open(path: &Path) -> io::Result<Pipe> {
+        let mut stream = files::lines(&path.to_string_lossy())?;
         let mut start = Vec::new();
         let length = stream.by_ref().take(MAX_PIPE_BYTES).read_to_end(&mut start)?;
 
@@ -88,11 +108,11 @@ impl Pipe {
 }
 
 impl Source {
-    pub fn new(name: &str, renames: &Renames) -> Result<Source, TraceNote> {
-        let is_pipe = name == "-" || files::kind(Path::new(name)) == Some(Kind::Other);
+    pub fn new(NamedPath { path, name }: &NamedPath, renames: &Renames) -> Result<Source, TraceNote> {
+        let is_pipe = path == Path::new("-") || files::kind(path) == Some(Kind::Other);
         let pipe =
-            if is_pipe { Some(Pipe::open(name).map_err(|error| read_error(name, 1, &error))?) } else { None };
-        Ok(Source { name: name.into(), renames: renames.clone(), pipe })
+            if is_pipe { Some(Pipe::open(path).map_err(|error| read_error(name, 1, &error))?) } else { None };
+        Ok(Source { path: path.clone(), name: name.clone(), renames: renames.clone(), pipe })
     }
 
     pub fn can_reread(&self) -> bool {
@@ -102,11 +122,11 @@ impl Source {
     /// The same source without the part that can be read only once.
     pub fn rereadable_part(&self) -> Source {
         let pipe = self.pipe.as_ref().map(|pipe| Pipe { start: pipe.start.clone(), rest: None });
-        Source { name: self.name.clone(), renames: self.renames.clone(), pipe }
+        Source { path: self.path.clone(), name: self.name.clone(), renames: self.renames.clone(), pipe }
     }
 
     fn open(&mut self) -> io::Result<Box<dyn Read + Send>> {
-        let Some(pipe) = &mut self.pipe else { return files::lines(&self.name) };
+        let Some(pipe) = &mut self.pipe else { return files::lines(&self.path.to_string_lossy()) };
         let rest = pipe.rest.take().unwrap_or_else(|| Box::new(io::empty()));
         Ok(Box::new(Cursor::new(pipe.start.clone()).chain(rest)))
     }
@@ -123,6 +143,12 @@ pub(super) fn object_of(line: &str) -> Option<&str> {
     // After a prefix, the object may just be part of some other output, so it counts only if it is valid.
     let object = &line[line.find("{\"")?..];
     if serde_json::from_str::<IgnoredAny>(object).is_ok() { Some(object) } else { None }
+}
+
+/// Whether a line without an object begins an array of objects, or an object that goes on in the next line.
+fn begins_document(line: &str) -> bool {
+    let begins_array = |inside: &str| inside.is_empty() || inside.trim_start().starts_with('{');
+    line == "{" || line.strip_prefix('[').is_some_and(begins_array)
 }
 
 /// Whether a JSON text ends too early.
@@ -189,11 +215,15 @@ pub(crate) enum LineOrder {
     ByTerm,
     /// Like [`LineOrder::ByTerm`], with the lines of each file sorted by time.
     ByTime,
+    /// Like [`LineOrder::ByTerm`], but a node goes on in a later file only after its earlier ones have ended.
+    ByFile,
 }
 
 /// An open file of a trace.
 pub(super) struct TraceFile {
     name: String,
+    /// The nodes whose lines in later files must wait for the end of this one.
+    pub held_nodes: BTreeSet<String>,
     lines: Lines,
     renames: Renames,
     /// The bytes of the current line.
@@ -206,6 +236,8 @@ pub(super) struct TraceFile {
     skipped_count: u64,
     /// The line number of the first of them.
     first_skipped: usize,
+    /// Whether that line begins a JSON document.
+    is_document: bool,
     /// Whether the last line is incomplete.
     is_truncated: bool,
 }
@@ -215,6 +247,7 @@ impl TraceFile {
         let bytes = source.open().map_err(|error| read_error(&source.name, 1, &error))?;
         Ok(TraceFile {
             name: source.name.clone(),
+            held_nodes: BTreeSet::new(),
             lines: Lines::new(bytes),
             renames: source.renames.clone(),
             buffer: Vec::new(),
@@ -222,13 +255,20 @@ impl TraceFile {
             reorder_buffer: None,
             skipped_count: 0,
             first_skipped: 0,
+            is_document: false,
             is_truncated: false,
         })
     }
 
     /// Gives the header to the reader. The following lines are read in this order.
     pub fn read_header(&mut self, reader: &mut TraceReader, order: LineOrder) -> Result<(), TraceNote> {
-        let Some(JsonLine { text: header, .. }) = self.next_as_written()? else {
+        let first = self.next_as_written()?;
+        if self.is_document && !first.as_ref().is_some_and(|line| is_header(&line.text)) {
+            let note = self.note(Diagnostic::plain("error.record-spread"));
+            return Err(TraceNote { line: self.first_skipped, ..note });
+        }
+
+        let Some(JsonLine { text: header, .. }) = first else {
             let key = if self.line == 0 { "error.record-empty" } else { "error.record-none" };
             return Err(TraceNote { line: 1, ..self.note(Diagnostic::plain(key)) });
         };
@@ -287,6 +327,7 @@ impl TraceFile {
             let Some(object) = object_of(text) else {
                 if self.skipped_count == 0 {
                     self.first_skipped = self.line;
+                    self.is_document = begins_document(text);
                 }
                 self.skipped_count += 1;
                 continue;

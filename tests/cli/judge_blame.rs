@@ -133,7 +133,7 @@ fn an_inconclusive_trace_says_so_first_and_fails_only_if_strict() {
     let files = [("run", early_leader().text().join("\n"))];
     let done = judge::judge(&files, &[]);
     assert!(
-        done.code == Some(0) && done.out.starts_with("Inconclusive: 1 of 6 steps is wrong"),
+        done.code == Some(3) && done.out.starts_with("Inconclusive: 1 of 6 steps is wrong"),
         "{}",
         done.out
     );
@@ -169,6 +169,32 @@ fn deposed_leader() -> Trace {
     trace.line("a", json!({"kind": "client_request"}), &json!({"log": [{"term": 1, "command": "x"}]}));
     trace.campaign("c", 2, &["b"]).lead(&vote("b", "c", 2));
     trace.deliver(&append("c", "a", 2, &json!([])), &follower(2, None), &[]).clone()
+}
+
+#[test]
+fn a_leader_may_have_committed_in_a_missing_line_before_it_steps_down() {
+    let entries = json!([{"term": 1, "command": "x"}]);
+    let reply = message("append_entries_response", "b", "a", 1, &json!({"success": true, "match_index": 1}));
+    let steps_down = |is_replicated: bool| {
+        let mut trace = Trace::new(THREE);
+        trace.campaign("a", 1, &["b"]).lead(&vote("b", "a", 1));
+        trace.line("a", json!({"kind": "client_request"}), &json!({"log": entries}));
+        if is_replicated {
+            trace.deliver(
+                &append("a", "b", 1, &entries),
+                &json!({"log": entries}),
+                std::slice::from_ref(&reply),
+            );
+        }
+        let state = merged(follower(2, None), &json!({"commit_index": 1}));
+        trace
+            .campaign("c", 1, &[])
+            .campaign("c", 2, &[])
+            .deliver(&request_vote("c", "a", 2), &state, &[])
+            .clone()
+    };
+    steps_down(true).expect("incomplete", "receiving a follower's reply");
+    steps_down(false).expect("wrong", "commitIndex: expected 0, got 1");
 }
 
 #[test]

@@ -208,6 +208,26 @@ fn debug_prints_are_refused_with_the_way_to_a_trace() {
 }
 
 #[test]
+fn a_json_document_is_refused_with_the_form_of_a_trace() {
+    let objects: Vec<Value> = votes_twice().lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+    let array = json!(objects);
+    for text in [
+        format!("{array:#}"),
+        format!("{array}"),
+        format!("[\n{}\n]", votes_twice().replace('\n', ",\n")),
+        format!("[{}]", votes_twice().replace('\n', ",\n")),
+        format!("{:#}\n{:#}", objects[0], objects[1]),
+    ] {
+        let error = judge(&[("run", text)], &[]).refused();
+        assert!(error.contains("one JSON object on each line"), "{error}");
+    }
+
+    let error = judge(&[("run", "[INFO] node 0 leads term 1".into())], &[]).refused();
+    assert!(error.contains("debug prints"), "{error}");
+    assert_eq!(judge(&[("run", format!("[\n{}", votes_twice()))], &[]).code, Some(1));
+}
+
+#[test]
 fn traces_beside_the_folders_of_students_are_judged_too() {
     let (right, wrong) = ([HEADER.into(), state("b", "follower", 4, "a")].join("\n"), votes_twice());
     let files = [

@@ -83,6 +83,15 @@ impl MissingLines<'_, '_> {
         if step.election_due.is_some() && !step.is_crash_or_restart() {
             earlier_states.extend(self.state_as_former_leader(after));
         }
+
+        // A leader may have committed entries just before it stepped down.
+        let last = self.case.before;
+        if last.role == Role::Leader && after.role != Role::Leader && after.commit > last.commit_index {
+            earlier_states.push(RecordedState {
+                commit: after.commit.min(last.last_index()),
+                ..RecordedState::of(last)
+            });
+        }
         earlier_states.into_iter().map(|before| Hypothesis { before, after: after.clone() }).collect()
     }
 

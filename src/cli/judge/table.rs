@@ -1,0 +1,151 @@
+//! Prints the verdicts on a directory of traces as text.
+
+use super::students::{Grades, Row};
+use crate::cli::report::{CommandResult, Output};
+use crate::i18n::MessageCatalog;
+use crate::i18n::text_layout::{pad, width};
+use crate::judge::problems::Severity;
+use crate::judge::verdict::VerdictKind;
+use crate::model::text::plain;
+use std::collections::BTreeMap;
+
+/// The catalog keys of the word that stands for a wrong trace in the table, and of its line in the legend.
+struct Label {
+    severity: Severity,
+    cell: &'static str,
+    legend: &'static str,
+}
+
+const LABELS: [Label; 3] = [
+    Label { severity: Severity::Violates, cell: "judge.cell-violates", legend: "judge.legend-violates" },
+    Label { severity: Severity::Unsafe, cell: "judge.cell-unsafe", legend: "judge.legend-unsafe" },
+    Label { severity: Severity::Departs, cell: "judge.cell-departs", legend: "judge.legend-departs" },
+];
+
+/// Prints a grid of the students, a list of the loose files, a legend for their labels, and notes.
+pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> CommandResult {
+    let Grades { rows, in_subfolders, skipped } = grades;
+    let (students, loose_files) = rows.split_at(*in_subfolders);
+    let mut lines = Vec::new();
+    if !students.is_empty() {
+        lines.extend(align(&grid(students, catalog)));
+    }
+    if !students.is_empty() && !loose_files.is_empty() {
+        lines.push(String::new());
+    }
+    lines.extend(align(&list(loose_files, catalog)));
+
+    let mut out = Output::new();
+    for line in lines {
+        out.line(line);
+    }
+
+    let used_labels: Vec<&Label> =
+        LABELS.iter().filter(|label| rows.iter().any(|row| row.severity == Some(label.severity))).collect();
+    if !used_labels.is_empty() {
+        out.line("");
+    }
+    for label in used_labels {
+        out.line(catalog.fill(label.legend, &[]));
+    }
+
+    let mut notes: Vec<String> = rows.iter().filter_map(|row| row.advice.clone()).collect();
+    if rows.iter().any(|row| row.may_lack_line) {
+        notes.push(catalog.fill("judge.try-strict", &[]));
+    }
+    notes.extend(skipped.as_ref().map(|text| catalog.format(text)));
+    if !notes.is_empty() {
+        out.line("");
+    }
+    for note in notes {
+        out.line(plain(&note));
+    }
+
+    if rows.iter().all(|row| row.outcome == VerdictKind::Unread)
+        && let Some(first) = rows.first()
+    {
+        let values = [("test", first.test.clone().into()), ("why", first.explanation.clone().into())];
+        out.line(catalog.fill("judge.none-read", &values));
+    }
+    out.end()
+}
+
+impl Row {
+    /// The verdict in a word, followed by the violated guarantee and the broken rule.
+    fn cell(&self, catalog: &MessageCatalog) -> String {
+        let key = match LABELS.iter().find(|label| self.severity == Some(label.severity)) {
+            Some(label) => label.cell,
+            // The only severity without a label is that of a stuck node.
+            None if self.severity.is_some() => VerdictKind::Stuck.key(),
+            None => self.outcome.key(),
+        };
+        let word = catalog.get(key);
+
+        let Some(rule) = self.rule else { return word.into() };
+        if let Some(guarantee) = self.guarantee
+            && guarantee != rule
+        {
+            return format!("{word}: {guarantee} ({rule})");
+        }
+        match self.outcome {
+            VerdictKind::Wrong | VerdictKind::Stuck | VerdictKind::Incomplete => format!("{word}: {rule}"),
+            VerdictKind::Right | VerdictKind::Partly | VerdictKind::Unread => word.into(),
+        }
+    }
+}
+
+/// The cells for loose files: a line for each test, with its verdict and the location of its problem.
+fn list(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
+    let mut lines = Vec::new();
+    for row in rows {
+        let location = row.location.as_deref().unwrap_or_default();
+        lines.push(vec![plain(&row.test).into_owned(), row.cell(catalog), plain(location).into_owned()]);
+    }
+    lines
+}
+
+/// The cells for a course: a line for each student and a column for each test. A dash marks a missing test.
+fn grid(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
+    let mut tests: Vec<&str> = rows.iter().map(|row| row.test.as_str()).collect();
+    tests.sort_unstable();
+    tests.dedup();
+
+    let mut students: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    // Of `t1.log` and `t1.jsonl`, the worse one gets the cell.
+    let mut rows: Vec<&Row> = rows.iter().collect();
+    rows.sort_by_key(|row| (row.severity, row.outcome));
+    for row in rows {
+        let cells = students.entry(&row.student).or_insert_with(|| vec!["–".into(); tests.len()]);
+        if let Ok(index) = tests.binary_search(&row.test.as_str()) {
+            cells[index] = row.cell(catalog);
+        }
+    }
+
+    let mut header = vec![String::new()];
+    header.extend(tests.iter().map(|test| plain(test).into_owned()));
+
+    let mut lines = vec![header];
+    for (student, mut cells) in students {
+        cells.insert(0, plain(student).into_owned());
+        lines.push(cells);
+    }
+    lines
+}
+
+/// Pads the cells so that they form columns.
+fn align(lines: &[Vec<String>]) -> Vec<String> {
+    let mut widths = vec![0; lines.first().map_or(0, Vec::len)];
+    for line in lines {
+        for (column_width, cell) in widths.iter_mut().zip(line) {
+            *column_width = width(cell).max(*column_width);
+        }
+    }
+
+    let mut aligned = Vec::new();
+    for line in lines {
+        let cells: Vec<String> =
+            line.iter().zip(&widths).map(|(cell, columns)| pad(cell, *columns, "")).collect();
+        aligned.push(cells.join("  ").trim_end().to_string());
+    }
+    aligned
+}
