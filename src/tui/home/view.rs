@@ -266,7 +266,7 @@ fn fitting_detail(detail: &str, room: usize) -> Option<&str> {
         return Some(detail);
     }
     let first_word = detail.split_whitespace().next()?;
-    let is_symbol = width(first_word) <= 2;
+    let is_symbol = width(first_word) <= 2 && !first_word.contains(char::is_alphabetic);
     if is_symbol && width(first_word) <= room { Some(first_word) } else { None }
 }
 
