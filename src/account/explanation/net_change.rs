@@ -7,9 +7,7 @@
 
 use crate::account::order::Occurrence;
 use crate::account::statement::Detail;
-use crate::account::{
-    Account, Form, Narrator, Rank, Scene, Sentence, Statement, Weight, acknowledges_heartbeat,
-};
+use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, acknowledges_heartbeat};
 use crate::history::timeline::Timeline;
 use crate::model::text::join;
 use crate::model::{Datum, Event};
@@ -172,18 +170,23 @@ pub(super) fn join_violator(statements: Vec<Statement>, accounts: &[Account]) ->
     let is_of_step =
         |statement: &Statement| statement.occurrences.iter().any(|occurrence| occurrence.step == step);
 
+    let named_cause = statements
+        .iter()
+        .filter(|statement| is_of_step(statement))
+        .find_map(|statement| Some((statement.rule?, statement.cause()?.naming_its_node()?)));
+
     merge_by(statements, |earlier, later| {
         let (violator, other) = if is_of_step(earlier) { (earlier, later) } else { (later, earlier) };
         if !is_of_step(violator) {
             return None;
         }
 
-        let named_cause = violator.cause().and_then(Sentence::naming_its_node);
-        if named_cause.is_none() && is_last {
+        let cause = named_cause.as_ref().filter(|(rule, _)| violator.rule == Some(rule));
+        if cause.is_none() && is_last {
             return None;
         }
         let mut merged = merged_without_cause(violator, other)?;
-        merged.cause = named_cause.map_or(Detail::Omitted, Detail::Other);
+        merged.cause = cause.map_or(Detail::Omitted, |(_, cause)| Detail::Other(cause.clone()));
         Some(merged)
     })
 }
