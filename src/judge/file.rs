@@ -98,7 +98,7 @@ struct Pipe {
 
 impl Pipe {
     fn open(path: &Path) -> io::Result<Pipe> {
-        let mut stream = files::lines(&path.to_string_lossy())?;
+        let mut stream = files::lines(path)?;
         let mut start = Vec::new();
         let length = stream.by_ref().take(MAX_PIPE_BYTES).read_to_end(&mut start)?;
 
@@ -126,7 +126,7 @@ impl Source {
     }
 
     fn open(&mut self) -> io::Result<Box<dyn Read + Send>> {
-        let Some(pipe) = &mut self.pipe else { return files::lines(&self.path.to_string_lossy()) };
+        let Some(pipe) = &mut self.pipe else { return files::lines(&self.path) };
         let rest = pipe.rest.take().unwrap_or_else(|| Box::new(io::empty()));
         Ok(Box::new(Cursor::new(pipe.start.clone()).chain(rest)))
     }

@@ -166,3 +166,27 @@ fn a_students_name_may_end_like_that_of_the_folder() {
     let output = class(&[("top-class/t.jsonl", wrong())]).synod(&["judge", "--json", "class"]);
     assert!(output.out.contains(r#""place":"top-class"#), "{output:?}");
 }
+
+/// Other systems do not allow such names.
+#[cfg(target_os = "linux")]
+#[test]
+fn names_need_not_be_utf_8() {
+    use std::ffi::OsStr;
+    use std::os::unix::ffi::OsStrExt;
+
+    let place = Place::new();
+    let folder = place.path("").join(OsStr::from_bytes(b"\xb0\xe0"));
+    for (student, text) in [(b"\xd5\xc5", right()), (b"\xcd\xf5", wrong())] {
+        let student = folder.join(OsStr::from_bytes(student));
+        std::fs::create_dir_all(&student).unwrap();
+        std::fs::write(student.join("t.log"), text).unwrap();
+    }
+
+    let mut command = place.bare();
+    command.arg("judge").arg(folder);
+    let output = crate::common::program::finish(command, "");
+    assert!(
+        output.out.contains("\\xcd\\xf5  violates") && output.out.contains("\\xd5\\xc5  right"),
+        "{output:?}"
+    );
+}

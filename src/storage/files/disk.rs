@@ -154,8 +154,8 @@ pub fn copy(from: &Path, to: &Path) -> io::Result<()> {
 }
 
 /// Opens a file for streaming; `-` means standard input.
-pub fn lines(name: &str) -> io::Result<Box<dyn Read + Send>> {
-    if name == "-" {
+pub fn lines(name: impl AsRef<Path>) -> io::Result<Box<dyn Read + Send>> {
+    if name.as_ref() == Path::new("-") {
         return Ok(Box::new(io::stdin()));
     }
     Ok(Box::new(File::open(name)?))

@@ -98,7 +98,7 @@ pub fn read_prefix(path: &Path, max_bytes: u64) -> Result<Vec<u8>, Diagnostic> {
 }
 
 /// Opens a file for streaming.
-pub fn lines(name: &str) -> io::Result<Box<dyn Read + Send>> {
+pub fn lines(name: impl AsRef<Path>) -> io::Result<Box<dyn Read + Send>> {
     Ok(Box::new(Cursor::new(read_state_file(name.as_ref())?)))
 }
 
