@@ -284,6 +284,16 @@ fn continued_copies_are_needed_least_and_then_the_oldest_runs() {
 }
 
 #[test]
+fn a_typed_cluster_command_may_end_with_a_full_stop() {
+    let folder = tempfile::tempdir().unwrap();
+    let journal = "cluster raft nodes=3 seed=1 format=5\ncluster raft nodes=5。\ncrash n5\n";
+    write_journals(folder.path(), &[("lab-1.synod", journal)]);
+    let mut app = start(folder.path());
+    resume(&mut app);
+    assert_eq!(lab(&app).facts.down().to_string(), "n5");
+}
+
+#[test]
 fn a_state_folder_of_version_0_16_opens_whole_and_keeps_its_order() {
     let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/v0.16.0");
     let stored = |name: &str| fs::read_to_string(fixture.join(name)).unwrap();
