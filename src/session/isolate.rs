@@ -2,7 +2,7 @@
 //!
 //! The parser knows no state, so it reads `isolate n1` as the partition `n1 | n2,n3`, which replaces all cuts. A session
 //! turns that into the events that add to its cuts. Only those events are recorded, so no saved run contains `isolate`.
-//! A lesson file does, and there it stays a partition.
+//! In a lesson file and in a script that names its format, it stays a partition.
 
 use super::Session;
 use crate::model::{Event, Facts, Groups, Link, NodeId, NodeSet};
@@ -36,10 +36,15 @@ pub(crate) fn isolation(nodes: NodeSet, facts: &Facts) -> ScriptCommand {
     }
 
     let links = nodes.iter().flat_map(|from| others.iter().map(move |to| Link { from, to, both: true }));
-    let (cut, working): (Vec<_>, Vec<_>) =
-        links.partition(|link| link.directions().all(|(from, to)| facts.is_cut(from, to)));
-    // Without an event, a journal would record the command as it was typed.
-    let links = if working.is_empty() { cut } else { working };
+    let mut links: Vec<Link> =
+        links.filter(|link| !link.directions().all(|(from, to)| facts.is_cut(from, to))).collect();
+
+    // Without an event, a journal would record the command as it was typed. Cutting a link again changes nothing.
+    if links.is_empty() {
+        let mut all_links =
+            all.iter().flat_map(|from| all.iter().map(move |to| Link { from, to, both: false }));
+        links.extend(all_links.find(|link| facts.is_cut(link.from, link.to)));
+    }
     ScriptCommand::Each(links.into_iter().map(Event::Cut).collect())
 }
 
@@ -48,6 +53,7 @@ impl Session {
     pub(super) fn keep_cuts(&self, line: &str, parsed: ScriptCommand) -> ScriptCommand {
         if let ScriptCommand::Event(Event::Partition(groups)) = &parsed
             && is_isolate(line)
+            && !self.is_stored_script
             && let facts = self.facts()
             && heals_a_cut(groups, &facts)
         {

@@ -34,6 +34,13 @@ fn isolate_cuts_the_links_of_its_nodes_and_changes_no_other() {
 }
 
 #[test]
+fn a_script_that_names_its_format_replays_as_it_ran() {
+    let cuts =
+        |script: &str| played(&format!("cluster raft nodes=3 format=5\n{script}")).facts().cuts.clone();
+    assert_eq!(cuts("isolate n3\nisolate n1"), cuts("partition n1 | n2,n3"));
+}
+
+#[test]
 fn a_measurement_keeps_the_earlier_cuts() {
     let lines = ["timeout n1", "settle", "isolate n2", "isolate n3", "write n1 x=1", "settle"];
     let plan = Plan::new(played("cluster raft nodes=3").setup(), &[], 2).unwrap();
