@@ -3,7 +3,7 @@
 //! The record of a lesson that is not built in has a hash of each task's text, by the id of the task. The hashes are
 //! stored, so the way in which they are computed must never change.
 
-use super::format::Lesson;
+use super::format::{Lesson, Task};
 use super::record::LessonRecord;
 use siphasher::sip::SipHasher24;
 
@@ -27,8 +27,13 @@ impl LessonRecord {
     /// Whether the lesson has more than half of the texts that the learner has seen; `None` without hashes.
     pub(crate) fn has_texts_of(&self, lesson: &Lesson) -> Option<bool> {
         let stored = self.others.get(TASK_HASHES)?.as_table()?;
-        let current = task_hashes(lesson);
-        let matching = stored.iter().filter(|(task, hash)| current.get(*task) == Some(hash)).count();
+
+        // A translation may have put another language first.
+        let has_stored_text = |task: &&Task| {
+            let stored_hash = stored.get(task.id.get_ref()).and_then(toml::Value::as_str);
+            task.text.all().any(|(_, text)| stored_hash == Some(&hash(text.written.get_ref())))
+        };
+        let matching = lesson.tasks.iter().filter(has_stored_text).count();
         Some(2 * matching > stored.len())
     }
 }

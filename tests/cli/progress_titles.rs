@@ -62,6 +62,19 @@ fn a_record_follows_a_new_title_if_most_texts_stay_or_it_has_no_hashes() {
 }
 
 #[test]
+fn a_record_follows_a_lesson_whose_texts_move_to_another_language() {
+    let (place, _) = after_week_1(true);
+    let mut translated: toml::Table = lesson("Majorities", 3).parse().unwrap();
+    let original: toml::Table = lesson("Week 1", 0).parse().unwrap();
+    translated["languages"] = vec!["en", "zh"].into();
+    for index in 0..3 {
+        let texts = translated["task"][index]["text"].as_table_mut().unwrap();
+        texts.insert("zh".into(), original["task"][index]["text"]["en"].clone());
+    }
+    assert!(open(&place, &translated.to_string())["my-own/majorities"].finished);
+}
+
+#[test]
 fn a_record_is_compared_with_the_texts_that_were_opened_last() {
     let (place, _) = after_week_1(true);
     open(&place, &lesson("Week 1", 3));
