@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import re
+import time
 from collections.abc import Callable
 from functools import partial
 
@@ -173,6 +174,8 @@ def trackpad(reader: Reader) -> None:
     assert steps_back(15, deltaY=-10, ctrlKey=True) == 0
     assert steps_back(3, deltaY=-120) == 3
     assert steps_back(2, deltaY=3, deltaMode=1) == -2
+    time.sleep(0.2)
+    assert steps_back(1, deltaY=-4.000244) == 1, "a slowly turned wheel"
 
 
 def browser_shortcuts(reader: Reader) -> None:

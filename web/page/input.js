@@ -10,6 +10,8 @@ const CTRL_KEYS = "p", CTRL_KEYS_WHILE_TYPING = [..."abdefhkuy", "ArrowLeft", "A
 const TAP = 10;
 /** The distance of a swipe, on the screen or on a trackpad, that equals one notch of the wheel, in pixels. */
 const NOTCH = 24;
+/** A slowly turned wheel may report a notch as this few pixels, after a pause. A trackpad begins with fewer. */
+const SLOW_NOTCH = { pixels: 4, pauseMilliseconds: 150 };
 /** How close the two presses of a double click or a double tap are at most. */
 const DOUBLE_PRESS = { milliseconds: 500, pixels: 24 };
 /** Whether the main pointer is a finger. */
@@ -141,6 +143,7 @@ function tap(event) {
 
 /** How far the wheel has turned since its last notch, in pixels. */
 let wheelDistance = 0;
+let lastWheelTime = -Infinity;
 
 /** A trackpad reports many small distances, and a pinch as the wheel with `ctrl`. @param {WheelEvent} event */
 function wheel(event) {
@@ -148,7 +151,9 @@ function wheel(event) {
   if (ctrlKey || Math.abs(deltaX) >= Math.abs(deltaY)) return;
   const hasTurnedBack = wheelDistance * deltaY < 0;
   wheelDistance = (hasTurnedBack ? 0 : wheelDistance) + deltaY;
-  if (deltaMode === WheelEvent.DOM_DELTA_PIXEL && Math.abs(wheelDistance) < NOTCH) return;
+  const isSlowNotch = event.timeStamp - lastWheelTime > SLOW_NOTCH.pauseMilliseconds && Math.abs(deltaY) >= SLOW_NOTCH.pixels;
+  lastWheelTime = event.timeStamp;
+  if (deltaMode === WheelEvent.DOM_DELTA_PIXEL && Math.abs(wheelDistance) < NOTCH && !isSlowNotch) return;
 
   // One notch of a mouse's wheel is several times as long, and still counts once.
   wheelDistance = 0;

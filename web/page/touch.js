@@ -5,7 +5,7 @@
  * @typedef {{ words: string, style: { emphasis: boolean, strong: boolean, code: boolean, key: boolean } }} Span
  * @typedef {{ bullet: string | null, spans: Span[], cells: Span[][] }} Block
  * @typedef {{ name: string, look: string, mark: string, blocks: Block[], aside: string, note: string, indent: number,
- *   selected: boolean, enabled: boolean }} Item
+ *   selected: boolean, reads_on: boolean, enabled: boolean }} Item
  * @typedef {{ screen: string, page: string, title: string, position: string, leave: Item | null, more: Item | null,
  *   picture: string, input: string | null, needs_typing: boolean, body: Item[][], notice: Item | null, controls: Item[][],
  *   more_below: string, node_colors: [string, string][] }} Panel
@@ -68,7 +68,7 @@ function paragraphs(blocks) {
 }
 
 /** @param {Item} item */
-function itemElement({ name, look, mark, blocks, aside, note, indent, selected, enabled }) {
+function itemElement({ name, look, mark, blocks, aside, note, indent, selected, reads_on, enabled }) {
   const content = element("div", "content", ...paragraphs(blocks));
   const created = element(name ? "button" : "div", `item ${look}${selected ? " selected" : ""}`, content);
   if (mark) created.prepend(element("span", "mark", mark));
@@ -77,6 +77,7 @@ function itemElement({ name, look, mark, blocks, aside, note, indent, selected, 
   if (indent) created.style.setProperty("--indent", String(indent));
   if (name) created.setAttribute("name", name);
   if (selected) created.setAttribute("aria-current", "true");
+  created.toggleAttribute("data-reads-on", reads_on);
   created.toggleAttribute("disabled", Boolean(name) && !enabled);
   return created;
 }
@@ -169,7 +170,7 @@ function listenToPanel() {
     const button = event.target instanceof Element && event.target.closest("button");
     if (!button || !button.name) return;
     // The note of a button may change with every press, as that of Deliver does.
-    const name = button.name, label = button.querySelector(".content")?.textContent;
+    const name = button.name, label = button.hasAttribute("data-reads-on") ? "" : button.querySelector(".content")?.textContent;
     if (!isStrayPress(event, `${name} ${label}`)) act(name, () => (give(name), program.press()));
   });
   cue.addEventListener("click", (event) => isStrayPress(event, "cue") || scroller().scrollBy(0, scroller().clientHeight * 2 / 3));

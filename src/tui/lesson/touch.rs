@@ -162,7 +162,8 @@ pub(crate) fn next_button(state: &State, screen: &LessonScreen) -> Item {
             let lacks_answer =
                 command == UiCommand::Continue && screen.is_question() && screen.runner.chosen().is_none();
             let command = if lacks_answer { None } else { Some(command) };
-            Item::main(&catalog.format(&label), command)
+            let reads_on = !screen.is_question() && !screen.runner.is_past_tasks();
+            Item { reads_on, ..Item::main(&catalog.format(&label), command) }
         }
         None => Item::main(catalog.get("keys.go-on"), []),
     }

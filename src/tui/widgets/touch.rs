@@ -109,6 +109,8 @@ pub struct Item {
     pub note: String,
     pub indent: u16,
     pub selected: bool,
+    /// Whether it only moves on through a text, so that quick presses are meant even if its label changes.
+    pub reads_on: bool,
     /// What a tap performs, in order. A button without commands is disabled.
     #[serde(rename = "enabled", serialize_with = "has_any")]
     pub commands: Vec<UiCommand>,
