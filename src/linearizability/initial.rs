@@ -47,7 +47,7 @@ pub(crate) fn reconsider_initial(history: &History, is_expired: &dyn Fn() -> boo
 }
 
 /// Whether the initial value had been replaced before a read began.
-fn follows_write(read: &Unwritten<'_>, history: &History) -> bool {
+pub(super) fn follows_write(read: &Unwritten<'_>, history: &History) -> bool {
     let is_write =
         |operation: &&Operation| operation.key == read.key && matches!(operation.action, Action::Write(_));
     let mut writes = history.operations.iter().filter(is_write);

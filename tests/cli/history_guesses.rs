@@ -311,3 +311,26 @@ fn many_failed_writes_do_not_hide_a_plain_stale_read() {
     rows.push("A,5000,5001,put,x,old,ok\nA,5002,5003,put,x,new,ok\nB,5004,5005,get,x,old,ok".into());
     assert_status(&rows.join("\n"), "", FAILS);
 }
+
+#[test]
+fn an_early_read_of_the_initial_value_does_not_prove_that_stamps_are_starts() {
+    let log = "level,time,duration,client,op,key,value\nINFO,98,5,B,read,y,0\nINFO,100,1,A,write,y,0\n\
+        INFO,110,1,A,write,x,1\nINFO,130,10,A,write,x,2\nINFO,133,1,B,read,x,1";
+    assert_status(log, "", UNDECIDED);
+    assert_status(log, "--column time=end --initial y=0", FAILS);
+}
+
+#[test]
+fn the_number_of_a_row_or_a_command_is_no_key() {
+    for heading in ["row_id", "command_id"] {
+        let log =
+            format!("{heading},client,start,end,op,value\n1,A,0,1,write,1\n2,A,2,3,write,2\n3,B,4,5,read,1");
+        assert_status(&log, "", FAILS);
+    }
+}
+
+#[test]
+fn a_value_after_an_arrow_is_no_pair_of_times() {
+    assert_status("A: put(x,1-1)\nB: get(x) -> 1-1", "", PASSES);
+    assert_status("A: put(x,1) 0-20\nB: get(x) -> 1 5-9", "", UNREADABLE);
+}
