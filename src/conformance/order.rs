@@ -78,6 +78,12 @@ impl Recording {
         share_nodes && self.node_steps().map(NodeStep::file).is_sorted()
     }
 
+    /// The indexes of the files that only a harness would write.
+    pub(crate) fn harness_files(&self) -> BTreeSet<usize> {
+        let own_files: BTreeSet<usize> = self.own_lines().map(|(_, file)| file.into()).collect();
+        (0..self.files.len()).filter(|file| !own_files.contains(file)).collect()
+    }
+
     /// The node and the file of each line that a harness would not write.
     pub(super) fn own_lines(&self) -> impl Iterator<Item = (NodeId, u16)> {
         let mut crashes = BTreeSet::new();

@@ -5,7 +5,7 @@
 //! write them out of order.
 
 use crate::catalog::{SCHEMA, TraceReader};
-use crate::conformance::{LinePreview, Renames, TraceClock, describes_step, is_header};
+use crate::conformance::{LinePreview, Renames, TraceClock, has_damaged_field, is_header};
 use crate::i18n::Language;
 use crate::model::Diagnostic;
 use crate::model::decoding::{Decoded, decode};
@@ -341,7 +341,7 @@ impl TraceFile {
 
             // Two different values could otherwise be read alike.
             let text: String = self.renames.apply(object).into();
-            if has_invalid_bytes && text.contains(char::REPLACEMENT_CHARACTER) && describes_step(&text) {
+            if has_invalid_bytes && has_damaged_field(&text) {
                 return Err(self.note(Diagnostic::plain("error.utf8")));
             }
             return Ok(Some(JsonLine { number: self.line, text }));

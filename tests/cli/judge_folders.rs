@@ -143,7 +143,7 @@ fn the_files_of_one_run_do_not_pass_one_by_one() {
         loose
             .synod(&["judge", "class"])
             .out
-            .contains("pass them together or put them in `DIR/student/test/`")
+            .contains("pass the files together or put them in `DIR/student/test/`")
     );
     assert_eq!(loose.synod(&["judge", "class/a.jsonl", "class/b.jsonl", "class/c.jsonl"]).code, Some(1));
     assert_graded(&parts(["ann/t/a", "ann/t/b", "ann/t/c"]), 1, &["ann/t wrong"]);
@@ -189,4 +189,33 @@ fn names_need_not_be_utf_8() {
         output.out.contains("\\xcd\\xf5  violates") && output.out.contains("\\xd5\\xc5  right"),
         "{output:?}"
     );
+}
+
+#[test]
+fn a_trace_whose_header_is_renamed_or_not_the_first_object_is_not_skipped() {
+    let late_header = format!("{{\"level\": \"info\"}}\n{}", wrong());
+    let place = class(&[("ann/t1.jsonl", right()), ("ann/t2.log", late_header)]);
+    assert_eq!(place.synod(&["judge", "class"]).code, Some(2));
+
+    let renamed = wrong().replacen("\"schema\"", "\"format\"", 1);
+    let place = class(&[("ann/t1.jsonl", right()), ("ann/t2.log", renamed)]);
+    assert_eq!(place.synod(&["judge", "class", "--rename", "format=schema"]).code, Some(1));
+}
+
+#[test]
+fn a_harness_may_log_a_crash_at_the_time_of_the_last_step_wherever_its_file_stands() {
+    let mut trace = Trace::new(THREE);
+    let state = json!({"role": "candidate", "current_term": 1, "voted_for": "a"});
+    trace.line("a", json!({"kind": "timeout", "time": 1_760_000_000_000_u64}), &state);
+    let own = text(&trace);
+
+    let header = own.lines().next().unwrap();
+    let crash = json!({
+        "kind": "crash", "node": "a", "time": 1_760_000_000_000_u64,
+        "states": {"a": {"up": false, "role": "follower", "current_term": 1, "voted_for": "a"}},
+    });
+    let place = class(&[("a.jsonl", own.clone()), ("harness.jsonl", format!("{header}\n{crash}"))]);
+    for [first, second] in [["a", "harness"], ["harness", "a"]] {
+        place.synod(&["judge", &format!("class/{first}.jsonl"), &format!("class/{second}.jsonl")]).good();
+    }
 }
