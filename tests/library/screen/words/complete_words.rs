@@ -58,17 +58,17 @@ fn a_result_names_a_refusal_beside_the_votes() {
 #[test]
 fn the_legend_says_what_a_filled_card_means_in_the_protocol() {
     for (protocol, meaning) in [
-        ("raft", "Leader"),
-        ("multi-paxos", "Leader"),
-        ("paxos", "In phase 2"),
-        ("two-phase-commit", "Coordinator"),
-        ("passive", "Primary"),
+        ("raft", "Leader (a filled card)"),
+        ("multi-paxos", "Leader (a filled card)"),
+        ("paxos", "Proposer in phase 2 (filled)"),
+        ("two-phase-commit", "Coordinator (a filled card)"),
+        ("passive", "Primary (a filled card)"),
     ] {
         let seen = words(&mut played(&format!("cluster {protocol}"), "?"), (200, 70));
-        assert!(seen.contains(&format!("{meaning} (a filled card)")), "{seen}");
+        assert!(seen.contains(meaning), "{seen}");
     }
 
     let mut lesson = learn("paxos-four-messages", 0, "space ?", Language::En);
     let seen = lesson_screen(&mut lesson, NARROW).join("\n");
-    assert!(seen.contains("In phase 2 (a filled card)"), "{seen}");
+    assert!(seen.contains("Proposer in phase 2 (filled)"), "{seen}");
 }

@@ -45,10 +45,10 @@ fn the_notice_says_what_is_added_and_where() {
     let mut app = home_lab("raft", "→ space");
     assert!(!words(&mut app, NARROW).contains("term=1"));
     press(&mut app, "F");
-    assert_shows(&mut app, "explanations of single steps now add message fields");
+    assert_shows(&mut app, "explanations of single steps include message fields");
     assert_shows(&mut app, "term=1");
     press(&mut app, "F");
-    assert_shows(&mut app, "no longer add message fields");
+    assert_shows(&mut app, "explanations omit message fields");
 }
 
 #[test]
