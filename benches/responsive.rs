@@ -5,7 +5,8 @@
 //! part. The yardstick is a key that changes nothing on the home screen. Nothing here passes or fails.
 //!
 //! `cargo bench --bench responsive -- every-key` is meant for an optimized build, and runs only if it is named. It times
-//! each key, menu item and `:show` of the lab in long runs. All times are the processor time of the screen's thread.
+//! each key, menu item and `:show` of the lab in long runs. Its times are the processor time of the screen's thread,
+//! which Linux counts in steps of a few milliseconds.
 
 #![allow(
     clippy::unwrap_used,
@@ -20,7 +21,7 @@ mod stopwatch;
 use ratatui::buffer::Buffer;
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::layout::Rect;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use stopwatch::Stopwatch;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::i18n::Language;
@@ -122,7 +123,7 @@ fn every_key() {
 /// Times each key of the lab, each key of the menu that it opens, and each view. All begin at the end of the run, and
 /// are followed by a step back and a step forward.
 fn time_every_key(name: &str, run: &Session) {
-    let mut player = Player::new();
+    let mut player = Player { counts_processor_time: true, ..Player::new() };
     for (key, label) in lab::keys::all() {
         player.open_copy(label, run);
         player.key(key);
@@ -217,11 +218,12 @@ struct Player {
     place: String,
     /// How long each key or tick took, and which one it was.
     times: Vec<(Duration, String)>,
+    counts_processor_time: bool,
 }
 
 impl Player {
     fn new() -> Player {
-        Player { state: home(), place: String::new(), times: Vec::new() }
+        Player { state: home(), place: String::new(), times: Vec::new(), counts_processor_time: false }
     }
 
     fn restart(&mut self, place: &str) {
@@ -270,10 +272,11 @@ impl Player {
 
     /// Times a change of the state and the frame after it.
     fn time(&mut self, what: &str, change: impl FnOnce(&mut State)) {
-        let stopwatch = Stopwatch::start();
+        let (stopwatch, start) = (Stopwatch::start(), Instant::now());
         change(&mut self.state);
         view::render(&mut self.state, &mut Buffer::empty(SCREEN));
-        self.times.push((stopwatch.used(), format!("{}: {what}", self.place)));
+        let time = if self.counts_processor_time { stopwatch.used() } else { start.elapsed() };
+        self.times.push((time, format!("{}: {what}", self.place)));
     }
 
     fn report(mut self, name: &str) {
