@@ -51,7 +51,7 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     if let Some(file) = file
         && let Some(finding) = report.finding()
     {
-        replace_file(file, &Session::of_finding(finding)?.script())?;
+        replace_file(file, Session::of_finding(finding)?.script())?;
     }
 
     // After an error, JSON is printed only if it has a failure to report.

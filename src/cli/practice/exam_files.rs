@@ -20,7 +20,7 @@ pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCa
 
     let sheet = Sheet::new(exam, catalog.language)?;
     if let Some(key_file) = key_file {
-        report::replace_file(key_file, &sheet.page(Part::Key))?;
+        report::replace_file(key_file, sheet.page(Part::Key))?;
     }
     let status = report::write_or_print(exam_file, &sheet.page(Part::Questions))?;
 

@@ -3,6 +3,7 @@
 use super::{Kind, io_error, write_error};
 use crate::model::Diagnostic;
 use std::collections::BTreeMap;
+use std::fmt::Display;
 use std::io::{self, Cursor, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -233,11 +234,11 @@ impl AtomicFile {
     }
 
     /// Writes the file. Fails if it exists and `overwrite` is false.
-    pub fn write(self, text: &str, overwrite: bool) -> Result<(), Diagnostic> {
+    pub fn write(self, text: impl Display, overwrite: bool) -> Result<(), Diagnostic> {
         if !overwrite && is_taken(&self.path) {
             return Err(write_error(&self.path, &ErrorKind::AlreadyExists.into()));
         }
-        file_system().write(&self.path).bytes = text.into();
+        file_system().write(&self.path).bytes = text.to_string().into();
         Ok(())
     }
 }
