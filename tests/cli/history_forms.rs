@@ -396,7 +396,9 @@ fn name_value_lines(rows: &[Row<'_>]) -> String {
 
 #[test]
 fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
-    let check = |log: &[u8], options: &[&str]| check(log, &[options, &["--initial=nil"]].concat());
+    // The plain form means these, and synod would ask about them.
+    let settled = ["--initial=nil", "--status=FAILURE=fail"];
+    let check = |log: &[u8], options: &[&str]| check(log, &[options, &settled].concat());
     let mut verdicts = Vec::new();
     for seed in 0..by_tier(8, 600) {
         let mut random = Numbers(seed);
