@@ -68,6 +68,7 @@ fn arguments(command: &str) -> Vec<String> {
             ("learn", "task") => "goal",
             ("judge" | "lab", "FILE" | "file") => "run.jsonl",
             ("linearizable", "FILE" | "file") => "history.txt",
+            ("progress", "file") => "progress.toml",
             (_, "FILE" | "file") if !words.contains(&"SCRIPT") => "run.synod",
             (_, "SCRIPT") => "run.synod",
             ("what-if", "protocol" | "word") => "raft",
