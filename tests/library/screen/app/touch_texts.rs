@@ -47,12 +47,14 @@ const DESKTOP_THINGS: [&str; 11] = [
     "drop it on",
     "终端",
     "鼠标",
-    "横条",
+    "下方的横条",
     "拖到",
 ];
 
 /// What a text names that a phone lacks.
 fn missing_thing(text: &str) -> Option<String> {
+    // The fact-checked tutorial has a term of its own.
+    let text = &text.replace("log terminal", "").replace("日志终端", "");
     if let Some(thing) = DESKTOP_THINGS.into_iter().find(|thing| text.contains(thing)) {
         return Some(thing.into());
     }
@@ -143,9 +145,9 @@ fn faults_of(state: &mut State, panel: &Panel, size: (u16, u16)) -> Vec<String> 
         faults.extend(fault.map(|fault| format!("{fault}, in: {}", line.trim())));
     }
 
-    // The lab names the buttons that it shows beside its cluster. Two of them appear only after another tap.
+    // The lab names the buttons that it shows beside its cluster. Some appear only after a tap on a message or a node.
     let labels: Vec<String> = panel.items().filter(|item| !item.name.is_empty()).map(text).collect();
-    let later = ["enter", "d"].map(|key| button_label(key, state.catalog()));
+    let later = ["enter", "d", "k", "r"].map(|key| button_label(key, state.catalog()));
     for item in panel.items().filter(|_| panel.button("sequence").is_some()) {
         for span in item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.key) {
             let is_elsewhere = later.contains(&span.words) || span.words.contains(['›', '–']);
