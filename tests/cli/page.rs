@@ -86,7 +86,7 @@ fn a_folder_is_a_course_in_the_order_of_its_lessons() {
     );
     // As a chapter it also begins with the first lesson.
     assert!(place.synod(&["learn", ".", "--plain"]).out.starts_with("Why replicas must agree on an order\n"));
-    assert!(page.contains("href=\"#en-2\"") && page.contains("synod learn b.toml"), "{read}");
+    assert!(page.contains("href=\"#en-2\"") && page.contains("synod learn a.toml"), "{read}");
 }
 
 #[test]
