@@ -60,7 +60,7 @@ fn the_legend_says_what_a_filled_card_means_in_the_protocol() {
     for (protocol, meaning) in [
         ("raft", "Leader (a filled card)"),
         ("multi-paxos", "Leader (a filled card)"),
-        ("paxos", "Proposer in phase 2 (filled)"),
+        ("paxos", "In phase 2 (a filled card)"),
         ("two-phase-commit", "Coordinator (a filled card)"),
         ("passive", "Primary (a filled card)"),
     ] {
@@ -70,5 +70,5 @@ fn the_legend_says_what_a_filled_card_means_in_the_protocol() {
 
     let mut lesson = learn("paxos-four-messages", 0, "space ?", Language::En);
     let seen = lesson_screen(&mut lesson, NARROW).join("\n");
-    assert!(seen.contains("Proposer in phase 2 (filled)"), "{seen}");
+    assert!(seen.contains("In phase 2 (a filled card)"), "{seen}");
 }
