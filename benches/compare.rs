@@ -172,7 +172,7 @@ fn megabytes(label: &str) -> String {
 fn print_events() {
     let mut session = Session::from_script("cluster raft nodes=5").unwrap().0;
     let bug = session.setup().profile().bug("commit-old-term");
-    session.compare(Some(OtherRun::toggled(bug, &[]))).unwrap();
+    session.compare(Some(OtherRun::with_toggled_bugs(bug, &[]))).unwrap();
 
     // Each round has one write and 60 other events.
     let mut rounds_ms = Vec::new();
@@ -218,7 +218,7 @@ fn print_keys() {
             writes,
             [
                 ("Raft", OtherRun::SameFaults(Variation::Protocol)),
-                ("a bug", OtherRun::toggled(multi_paxos.bugs().take(1), &[])),
+                ("a bug", OtherRun::with_toggled_bugs(multi_paxos.bugs().take(1), &[])),
             ],
         );
     }

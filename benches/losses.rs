@@ -20,14 +20,14 @@ mod random;
 #[path = "../tests/common/stopwatch.rs"]
 mod stopwatch;
 
-use random::Numbers;
+use random::Rng;
 use ratatui::crossterm::event::KeyCode;
 use std::sync::Arc;
 use std::time::Duration;
 use stopwatch::Stopwatch;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
-use synod::lesson::sheet::Tone;
+use synod::lesson::sheet::TextRole;
 use synod::lesson::{Lesson, library};
 use synod::search::{Bounds, Search, default_bounds_from};
 use synod::session::Session;
@@ -99,10 +99,10 @@ fn report(name: &str, mut times: Vec<Duration>) {
 
 fn yardstick() -> Duration {
     let (run, _) = Session::from_script("cluster raft nodes=3").unwrap();
-    let bounds = Bounds { states: Some(YARDSTICK_STATES), ..default_bounds_from(run.present()) };
+    let bounds = Bounds { states: Some(YARDSTICK_STATES), ..default_bounds_from(run.cluster()) };
 
     let stopwatch = Stopwatch::start();
-    let mut search = Search::new(run.present(), "n1.current_term > 99", &bounds, 1).unwrap();
+    let mut search = Search::new(run.cluster(), "n1.current_term > 99", &bounds, 1).unwrap();
     while search.advance(YARDSTICK_STATES).unwrap().end.is_none() {}
     stopwatch.used()
 }
@@ -120,7 +120,7 @@ fn open(lesson: &Arc<Lesson>, task: usize) -> State {
 
 fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
     let mut state = open(lesson, task);
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut keys = String::new();
     for _ in 0..MOVES_PER_RUN {
         let stopwatch = Stopwatch::start();
@@ -138,7 +138,7 @@ fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
     None
 }
 
-fn random_move(page: &LessonScreen, random: &mut Numbers) -> Vec<KeyCode> {
+fn random_move(page: &LessonScreen, random: &mut Rng) -> Vec<KeyCode> {
     let node = KeyCode::Char(char::from(b'0' + random.one_of(&page.diagram.cards).id.number()));
     match random.below(5) {
         0 | 1 => vec![KeyCode::Right],
@@ -152,7 +152,7 @@ fn wait_for_loss(state: &mut State, stopwatch: &Stopwatch) -> Option<Duration> {
     let mut announced = None;
     while lesson::update::wake_in(page(state)).is_some() {
         let has_changed = update::tick(state, Duration::ZERO);
-        if has_changed && page(state).runner.items().iter().any(|item| item.tone == Tone::Keep) {
+        if has_changed && page(state).runner.items().iter().any(|item| item.role == TextRole::Conclusion) {
             announced.get_or_insert_with(|| stopwatch.used());
         }
     }
@@ -164,7 +164,7 @@ fn stray_in_mission(lesson: &Arc<Lesson>, task: usize, seed: u64) -> (State, Str
     let mut state = State { reduced_motion: true, ..open(lesson, task) };
     update::key(&mut state, KeyCode::Tab.into());
 
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut keys = String::new();
     for _ in 0..=random.below(2 * MOVES_PER_RUN) {
         let mut pressed = random_move(page(&state), &mut random);

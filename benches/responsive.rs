@@ -193,7 +193,7 @@ fn play_task(player: &mut Player, task: usize) {
         if position.task != task || position.page == Page::End {
             return;
         }
-        if position.page == Page::Turn {
+        if position.page == Page::Exercise {
             return player.press("t H");
         }
 
@@ -239,7 +239,7 @@ impl Player {
     /// Opens a lab with a copy of a run, without timing that.
     fn open_copy(&mut self, place: &str, run: &Session) {
         self.restart(place);
-        lab::update::open_session(&mut self.state, run.past(run.history().cursor()), None);
+        lab::update::open_session(&mut self.state, run.copy_until(run.history().cursor()), None);
         view::render(&mut self.state, &mut Buffer::empty(SCREEN));
     }
 

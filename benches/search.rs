@@ -22,7 +22,7 @@ use std::time::Instant;
 use synod::catalog::{self, Setup};
 use synod::model::NodeId;
 use synod::search::outlook::{OutlookSearch, outlook_bounds};
-use synod::search::{self, Bounds, Grain, Search, SearchEnd, SearchProgress};
+use synod::search::{self, Bounds, Granularity, Search, SearchEnd, SearchProgress};
 use synod::session::Session;
 
 /// The number of states that the slow reference must visit.
@@ -50,7 +50,7 @@ fn figure_7() {
     black_box(session.exact_outlook().unwrap());
     let exact = start.elapsed().as_secs_f64() * 1e3;
     let start = Instant::now();
-    let mut bounded = OutlookSearch::new(session.present(), outlook_bounds(session.present()), 1);
+    let mut bounded = OutlookSearch::new(session.cluster(), outlook_bounds(session.cluster()), 1);
     while bounded.advance(u64::MAX) {}
     let yardstick = format!("bounded search: {} ms", start.elapsed().as_millis());
     row("exact outlook of Figure 7", &format!("{exact:.2} ms"), "< 100 ms", &yardstick);
@@ -79,9 +79,9 @@ fn run(setup: &Setup, until: &str, bounds: &Bounds, threads: usize) -> (SearchPr
 fn by_message(setup: &Setup) -> Bounds {
     let mut bounds = search::default_bounds(setup.profile());
     for (name, value) in [("timeouts", "0"), ("max-round", "any"), ("requests", "2")] {
-        search::set(&mut bounds, name, value).unwrap();
+        search::set_bound(&mut bounds, name, value).unwrap();
     }
-    Bounds { grain: Grain::Message, ..bounds }
+    Bounds { granularity: Granularity::Message, ..bounds }
 }
 
 /// The number of states per second that stateright checks for a model.
@@ -166,7 +166,7 @@ fn pace() {
 fn exhaust(what: &str, protocol: &str, rows: &[(&str, &str)]) {
     let setup = setup(protocol);
     let mut bounds = search::default_bounds(setup.profile());
-    rows.iter().for_each(|(name, value)| search::set(&mut bounds, name, value).unwrap());
+    rows.iter().for_each(|(name, value)| search::set_bound(&mut bounds, name, value).unwrap());
     let (progress, seconds) = run(&setup, VIOLATED, &bounds, 2);
     told(what, &progress, seconds);
 }

@@ -19,7 +19,7 @@ use synod::i18n::Language;
 use synod::model::Event;
 use synod::session::Session;
 use synod::storage::settings::Settings;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update, view};
 use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
@@ -58,7 +58,7 @@ fn lab(events: usize, sequence: bool) -> State {
     let leader = session.facts().leaders().next().unwrap().id;
     for n in session.history().len()..events {
         if n % 50 == 0 {
-            session.act(&Event::Request(leader, format!("y={n}").into()), &mut |_| {}).unwrap();
+            session.apply(&Event::Request(leader, format!("y={n}").into()), &mut |_| {}).unwrap();
         } else {
             session.advance(&mut |_| {}).expect("there is room");
         }
@@ -67,7 +67,7 @@ fn lab(events: usize, sequence: bool) -> State {
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
     lab::update::open_session(&mut state, session, None);
     if sequence {
-        update::perform(&mut state, UiCommand::Action(Action::ToggleSequence));
+        update::perform(&mut state, UiCommand::LabCommand(LabCommand::ToggleSequence));
     }
     state
 }

@@ -13,7 +13,7 @@ use std::hint::black_box;
 use std::sync::atomic::AtomicUsize;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
-use synod::diagram::Show;
+use synod::diagram::Visibility;
 use synod::measure::Plan;
 use synod::model::{
     ClientReply, Clients, CommandResult, Datum, Event, EventTime, NodeId, RandomSource, ReadResult, Store,
@@ -80,7 +80,7 @@ fn with_logs(entries: u64) -> Box<dyn Simulation> {
 }
 
 fn advance(sim: &mut dyn Simulation) {
-    let (event, time) = sim.next().unwrap();
+    let (event, time) = sim.next_event().unwrap();
     black_box(sim.apply(&event, time).unwrap());
 }
 
@@ -103,7 +103,7 @@ fn events() {
     let short = pace(&mut *with_logs(10), 50_000);
     let mut sim = with_logs(1_000);
     let long = pace(&mut *sim, 200_000);
-    assert!(sim.ledger().violations.is_empty());
+    assert!(sim.safety().violations.is_empty());
     row(
         "events through five-node Raft, logs of 1,000 entries, all guarantees judged",
         &format!("{long:.0} a second"),
@@ -143,16 +143,20 @@ fn judged(requests: u64) -> f64 {
             (Ticket { epoch: 0, index: number }, ["x+=5", "x+=10", "x=0"][number as usize / 2 % 3].into());
         clients.record_request((node, &command, when(step)), Ok(ticket));
         clients.record_request((node, &"x".into(), when(step + 1)), Ok(Ticket::default()));
-        clients.reads("local");
-        copy.execute(&command, RandomSource { seed: 0, node, place: number });
+        clients.mark_as_read("local");
+        copy.execute(&command, RandomSource { seed: 0, node, command_index: number });
         if number % 20 != 0 {
-            let done = CommandResult { command, place: Some(number), held: Datum::Nothing };
-            clients.record_reply(node, ticket, ClientReply { done, when: when(step + 2) }, true);
+            let result = CommandResult { command, index: Some(number), value: Datum::Nothing };
+            clients.record_reply(node, ticket, ClientReply { result, received_at: when(step + 2) }, true);
         }
-        clients.answer(number + 1, ReadResult { held: late, version: 0 }, when(step + 3));
+        clients.record_read_reply(
+            number + 1,
+            ReadResult { value: late, last_write_index: 0 },
+            when(step + 3),
+        );
         late = copy.get("x");
     }
-    assert!(clients.contradiction().is_none());
+    assert!(clients.violation().is_none());
     start.elapsed().as_secs_f64() * 1e3
 }
 
@@ -262,7 +266,7 @@ fn long_session(moments: usize) -> (Session, Duration, Duration) {
     for n in session.history().len()..moments {
         let start = Instant::now();
         if n % 50 == 0 {
-            session.act(&Event::Request(leader, format!("y={n}").into()), &mut |_| {}).unwrap();
+            session.apply(&Event::Request(leader, format!("y={n}").into()), &mut |_| {}).unwrap();
         } else {
             session.advance(&mut |_| {}).expect("there is room");
         }
@@ -327,7 +331,7 @@ fn practice() {
             let after = Aftermath::of(&case, place);
             if let Some(tale) = after.consequence().example_run() {
                 let facts = tale.session.facts();
-                black_box(tale.animation(&Show::default_for(facts.profile, facts.nodes.len() as u8)));
+                black_box(tale.animation(&Visibility::default_for(facts.profile, facts.nodes.len() as u8)));
             }
             answered.push(start.elapsed());
             kinds[match (&after.here, &after.elsewhere) {

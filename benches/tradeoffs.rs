@@ -41,7 +41,8 @@ fn main() {
 fn measure(name: &str, experiment: &Experiment) {
     let recomputed = fastest_ms(|| experiment.start().map(Run::finish));
     let sessions = experiment.start().map(|run| run.finish().1);
-    let replayed = fastest_ms(|| sessions.each_ref().map(|session| session.past(session.history().cursor())));
+    let replayed =
+        fastest_ms(|| sessions.each_ref().map(|session| session.copy_until(session.history().cursor())));
 
     let ratio = recomputed / replayed;
     println!("| {name} | {recomputed:.1} ms, {ratio:.2} × | ≤ 2 × | replay: {replayed:.1} ms |");

@@ -1,18 +1,18 @@
 //! Describes what a step did. Every view takes its text from here, so that all views agree.
 //!
-//! An [`Account`] lists what happened in a step as [`Statement`]s, each with its outcome, its cause and its [`Weight`].
+//! An [`StepDescription`] lists what happened in a step as [`Statement`]s, each with its outcome, its cause and its [`Weight`].
 //! The history, the sequence diagram, `synod play` and exported pages render those. An [`Explanation`] picks at most
 //! three sentences from the accounts of a step or a phase, and `answer` words a statement as the answer to a question.
 //!
 //! A *wording* is the group of catalog entries about a rule or an event; see [`crate::i18n`]. A rule's usual wording is
 //! general enough to be true whenever a node applies the rule, even after the node has lost its disk. Each protocol has
 //! a [`Narrator`], which weighs the rules and replaces general wordings with the case at hand. For facts that the step
-//! does not show, such as a vote that was forgotten, the narrator looks at the step's [`Scene`].
+//! does not show, such as a vote that was forgotten, the narrator looks at the step's [`StepContext`].
 
 use crate::catalog;
 use crate::history::History;
 use crate::i18n::MessageCatalog;
-use crate::model::{Answer, Clients, Command, Event, Field, NodeId, NodeSet, Request, Rule, UiText};
+use crate::model::{Clients, Command, Event, Field, NodeId, NodeSet, Request, RequestStatus, Rule, UiText};
 use crate::protocol::news::is_rejection;
 use crate::pseudocode::ChangedCheck;
 use crate::sim::{Simulation, Step};
@@ -31,8 +31,8 @@ mod statement;
 
 pub(crate) use explanation::Explanation;
 pub(crate) use idle::{acknowledges_heartbeat, answers_heartbeat, belongs_to_heartbeat, is_idle};
-pub(crate) use rank::{Effect, Rank, is_refusal};
-pub(crate) use scene::{AccountReader, Scene, has_bug_acted};
+pub(crate) use rank::{Impact, Rank, is_refusal};
+pub(crate) use scene::{StepContext, StepDescriber, has_bug_acted};
 pub(crate) use sentence::Sentence;
 pub(crate) use statement::{Form, Statement, Weight};
 
@@ -41,9 +41,9 @@ const RECENT_REQUESTS: usize = 64;
 
 /// What happened in one step.
 #[derive(Clone, Debug)]
-pub(crate) struct Account {
+pub(crate) struct StepDescription {
     pub step: Step,
-    pub effect: Effect,
+    pub effect: Impact,
     /// The event itself.
     pub event: Statement,
     /// What the node did, in order.
@@ -66,31 +66,37 @@ pub(crate) struct Chosen {
     pub is_known: bool,
 }
 
-impl Account {
-    /// The account of a step of a run. An [`AccountReader`] provides the scene of any step in a history.
-    pub fn of(scene: &Scene<'_>) -> Account {
-        let mut account = Account::without_run(scene.step);
-        (Narrator::of(scene.cluster.profile()).add_context)(&mut account, scene);
-        account.replace_changed_checks(scene);
-        event::explain_restart(&mut account, scene);
-        event::explain_heal(&mut account, scene);
-        event::explain_loss(&mut account, scene);
-        account.omit_unheard_replies(scene.cluster.clients());
-        account
+impl StepDescription {
+    /// The account of a step of a run. An [`StepDescriber`] provides the scene of any step in a history.
+    pub fn of(context: &StepContext<'_>) -> StepDescription {
+        let mut description = StepDescription::without_run(context.step);
+        (Narrator::of(context.cluster.profile()).add_context)(&mut description, context);
+        description.replace_changed_checks(context);
+        event::explain_restart(&mut description, context);
+        event::explain_heal(&mut description, context);
+        event::explain_loss(&mut description, context);
+        description.omit_unheard_replies(context.cluster.clients());
+        description
     }
 
     /// The account of a step that has been tried on a copy of the present cluster, which is now `after`.
-    pub fn of_preview(history: &History, step: &Step, after: &dyn Simulation) -> Account {
-        let earlier = history.present().safety();
-        Account::of(&Scene { history, previous: history.cursor(), step, earlier, cluster: after })
+    pub fn of_preview(history: &History, step: &Step, after: &dyn Simulation) -> StepDescription {
+        let earlier = history.cluster().safety();
+        StepDescription::of(&StepContext {
+            history,
+            previous: history.cursor(),
+            step,
+            earlier,
+            cluster: after,
+        })
     }
 
     /// The account as far as the step alone shows it. Its causes may cite a check that a bug has removed, so it is only
     /// for the public functions that are not given the run.
-    pub fn without_run(step: &Step) -> Account {
-        let mut account = Account {
+    pub fn without_run(step: &Step) -> StepDescription {
+        let mut description = StepDescription {
             step: step.clone(),
-            effect: Effect::of(step),
+            effect: Impact::of(step),
             event: event::statement(step),
             actions: Vec::new(),
             acceptances: None,
@@ -98,7 +104,7 @@ impl Account {
             replies: step.acknowledged().iter().map(|(command, _)| command.clone()).collect(),
             names_sent_messages: false,
         };
-        let Some((before, after)) = &step.change else { return account };
+        let Some((before, after)) = &step.before_and_after else { return description };
         let narrator = Narrator::of(after.profile);
 
         for reason in &step.reasons {
@@ -106,29 +112,31 @@ impl Account {
             if is_redundant(reason.rule, step) && !action.is_bug {
                 action.is_minor = true;
             }
-            account.actions.push(action);
+            description.actions.push(action);
         }
-        (narrator.refine)(&mut account);
+        (narrator.refine)(&mut description);
 
         // A recorded node may change without giving a reason.
         if step.reasons.is_empty() && before.up && after.up {
-            account.actions =
+            description.actions =
                 catalog::headlines(before, after).into_iter().map(Statement::of_change).collect();
         }
-        account
+        description
     }
 
     /// Replaces each cause that cites a check which an injected bug has changed, unless a bug has acted in the step.
-    fn replace_changed_checks(&mut self, scene: &Scene<'_>) {
-        if self.step.is_irregular() {
+    fn replace_changed_checks(&mut self, context: &StepContext<'_>) {
+        if self.step.breaks_rule() {
             return;
         }
 
         for action in &mut self.actions {
             let Some(rule) = action.rule else { continue };
-            let Some(check) = ChangedCheck::behind(rule, scene.step, scene.history, scene.previous, || {
-                scene.cluster.facts()
-            }) else {
+            let Some(check) =
+                ChangedCheck::behind(rule, context.step, context.history, context.previous, || {
+                    context.cluster.facts()
+                })
+            else {
                 continue;
             };
             action.set("name", check.bug_name());
@@ -202,7 +210,7 @@ impl Account {
     }
 
     /// The lines that the step adds to the history: its changes, its replies to clients, and its violations.
-    pub fn history(&self) -> Vec<Sentence> {
+    pub fn log_lines(&self) -> Vec<Sentence> {
         let mut statements = self.statements();
         statements.retain(|statement| statement.weight >= Weight::Change);
         let mut lines: Vec<Sentence> =
@@ -227,11 +235,11 @@ impl Account {
 
     /// The step's most important outcome in its short form. It does not mention a bug or a violation.
     pub fn result(&self) -> Sentence {
-        if let Some(chosen) = self.chosen.as_ref().filter(|_| !self.step.is_irregular()) {
+        if let Some(chosen) = self.chosen.as_ref().filter(|_| !self.step.breaks_rule()) {
             return chosen.statement.outcome(Form::Short);
         }
 
-        let mut lines = self.history();
+        let mut lines = self.log_lines();
         lines.truncate(lines.len() - self.step.violations().len());
         // What a node has achieved says more than the reply that follows from it.
         let weightiest = lines.iter().map(|line| line.weight).max();
@@ -277,7 +285,7 @@ impl Account {
 
     /// Whether the protocol is single-decree Paxos. There, a reply names the chosen value, which need not be the client's.
     fn decides_one_value(&self) -> bool {
-        self.step.change.as_ref().is_some_and(|(_, after)| after.profile.purpose.one)
+        self.step.before_and_after.as_ref().is_some_and(|(_, after)| after.profile.liveness.is_single_decree)
     }
 
     /// Leaves out the replies that no client received, because it had given up. `clients` may be of any later step.
@@ -320,13 +328,19 @@ impl Account {
     }
 
     /// Whether a rule of the step's protocol is one that sets this field.
-    pub fn sets(&self, rule: &Rule, field: &Field) -> bool {
-        self.step.change.as_ref().is_some_and(|(_, after)| Narrator::of(after.profile).sets(rule, field))
+    pub fn rule_sets_field(&self, rule: &Rule, field: &Field) -> bool {
+        self.step
+            .before_and_after
+            .as_ref()
+            .is_some_and(|(_, after)| Narrator::of(after.profile).sets(rule, field))
     }
 
     /// Whether a learner is unlikely to expect a rule of the step's protocol.
     pub fn is_surprise(&self, rule: &Rule) -> bool {
-        self.step.change.as_ref().is_some_and(|(_, after)| Narrator::of(after.profile).is_surprise(rule))
+        self.step
+            .before_and_after
+            .as_ref()
+            .is_some_and(|(_, after)| Narrator::of(after.profile).is_surprise(rule))
     }
 
     /// Whether the node correctly applied this rule.
@@ -339,7 +353,7 @@ impl Account {
         self.actions.iter_mut().find(|action| action.has_usual_wording(rule))
     }
 
-    /// Like [`Account::action_mut`], if the step has sent no message, as in a cluster of one.
+    /// Like [`StepDescription::action_mut`], if the step has sent no message, as in a cluster of one.
     fn silent_action_mut(&mut self, rule: &Rule) -> Option<&mut Statement> {
         if self.step.sent.is_empty() { self.action_mut(rule) } else { None }
     }
@@ -367,13 +381,13 @@ impl Account {
 
     /// The node's state before and after the step, as its protocol's own type.
     fn states<P: 'static>(step: &Step) -> Option<(&P, &P)> {
-        step.change.as_ref().map(|(before, after)| (before.of(), after.of()))
+        step.before_and_after.as_ref().map(|(before, after)| (before.state_as(), after.state_as()))
     }
 }
 
 /// The weight of the most important rule of a step. Unlike an account, it takes no wording, so it suits a whole run.
 pub(crate) fn weight_of_rules(step: &Step) -> Weight {
-    let Some((before, after)) = &step.change else { return Weight::Ignored };
+    let Some((before, after)) = &step.before_and_after else { return Weight::Ignored };
     let narrator = Narrator::of(after.profile);
     let weightiest = step.reasons.iter().map(|reason| narrator.weight(reason.rule)).max();
 
@@ -382,30 +396,31 @@ pub(crate) fn weight_of_rules(step: &Step) -> Weight {
 }
 
 /// Whether a learner would notice a step, whatever its event was.
-pub(crate) fn is_news(step: &Step) -> bool {
+pub(crate) fn is_noticeable(step: &Step) -> bool {
     let is_delivered = matches!(step.event, Event::Deliver(_));
     let receives_rejection = is_delivered && step.message().is_some_and(is_rejection);
 
     // Bookkeeping counts only if it has changed the node's state.
-    let has_changed = step.change.as_ref().is_some_and(|(before, after)| !before.has_same_state(after));
+    let has_changed =
+        step.before_and_after.as_ref().is_some_and(|(before, after)| !before.has_same_state(after));
     let min_weight = if has_changed { Weight::Tally } else { Weight::Change };
 
     !step.is_correct()
         || !step.acknowledged().is_empty()
         || receives_rejection
-        || Account::without_run(step).main_actions().any(|action| action.weight >= min_weight)
+        || StepDescription::without_run(step).main_actions().any(|action| action.weight >= min_weight)
 }
 
 /// Whether the client of such a request had given up on the node that replies to it in this step.
 fn is_unheard(is_answered: impl Fn(&Request) -> bool, step: &Step, clients: &Clients) -> bool {
     let mut has_given_up = false;
-    for (_, request) in clients.newest().take(RECENT_REQUESTS) {
+    for (_, request) in clients.newest_first().take(RECENT_REQUESTS) {
         if Some(request.node) != step.node || !is_answered(request) {
             continue;
         }
-        match &request.answer {
-            Answer::Told(reply) if reply.when.step == step.number => return false,
-            Answer::Unknown => has_given_up = true,
+        match &request.status {
+            RequestStatus::Acknowledged(reply) if reply.received_at.step == step.number => return false,
+            RequestStatus::Unknown => has_given_up = true,
             _ => {}
         }
     }
@@ -419,5 +434,5 @@ fn nodes_where(nodes: NodeSet, test: impl Fn(NodeId) -> bool) -> NodeSet {
 
 /// Whether the step has also applied another rule whose wording makes this rule's redundant.
 fn is_redundant(rule: &Rule, step: &Step) -> bool {
-    rule.beside.iter().any(|other| step.reasons.iter().any(|reason| reason.rule.name == other.name))
+    rule.redundant_beside.iter().any(|other| step.reasons.iter().any(|reason| reason.rule.name == other.name))
 }

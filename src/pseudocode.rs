@@ -203,9 +203,9 @@ impl Line {
 /// Whether `NAME=VALUE` holds, or the option `NAME` differs from its default. An empty condition always holds.
 pub(crate) fn is_set(condition: &str, profile: &Profile, config: &Config) -> bool {
     let (name, value) = condition.split_once('=').unwrap_or((condition, ""));
-    let options = profile.choices;
+    let options = profile.options;
     let Some(option) = options.iter().find(|option| option.name == name) else { return true };
 
-    let default = option.usual;
-    if value.is_empty() { !config.is(option, default) } else { config.is(option, value) }
+    let default = option.default_value;
+    if value.is_empty() { !config.option_is(option, default) } else { config.option_is(option, value) }
 }

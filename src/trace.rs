@@ -8,41 +8,41 @@
 use crate::catalog;
 use crate::history::{History, Moment, MomentId};
 use crate::model::{
-    AdminCommand, AnyEnvelope, Datum, Ends, Event, Link, NodeFacts, NodeId, NodeSet, TimeRange,
+    AdminCommand, AnyEnvelope, Datum, Event, Link, LinkSelection, NodeFacts, NodeId, NodeSet, TimeRange,
 };
-use crate::sim::script::resolve::line_of;
+use crate::sim::script::resolve::command_of;
 use crate::sim::{Simulation, Step};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// The trace of the path from the start to `to`.
-pub fn trace(history: &History, to: MomentId) -> String {
-    Trace { history, to, is_compact: false }.to_string()
+/// The trace of the path from the start to `last_moment`.
+pub fn trace(history: &History, last_moment: MomentId) -> String {
+    Trace { history, last_moment, is_compact: false }.to_string()
 }
 
 /// A trace that is made step by step while it is written, because it can be far larger than its run.
 pub(crate) struct Trace<'a> {
     pub history: &'a History,
     /// The last moment.
-    pub to: MomentId,
+    pub last_moment: MomentId,
     /// Whether a state lists only the new entries of its log, so that long logs are not repeated in every step.
     pub is_compact: bool,
 }
 
 impl fmt::Display for Trace<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Trace { history, to, is_compact } = *self;
-        let mut sim = history.start();
+        let Trace { history, last_moment, is_compact } = *self;
+        let mut sim = history.initial_cluster();
         let path: Vec<(MomentId, &Moment)> =
-            history.path(to).into_iter().filter_map(|id| Some((id, history.moment(id)?))).collect();
+            history.path(last_moment).into_iter().filter_map(|id| Some((id, history.moment(id)?))).collect();
         writeln!(out, "{}", header(&*sim, &path))?;
 
         let mut writer = Writer { is_compact, ..Writer::default() };
         for (id, moment) in path {
             let step =
                 sim.apply(&moment.event, moment.time).expect("a moment of the history can be replayed");
-            writer.write_event(&step, id, &moment.line.to_string(), &*sim);
+            writer.write_event(&step, id, &moment.command.to_string(), &*sim);
             out.write_str(&writer.text)?;
             writer.text.clear();
         }
@@ -52,7 +52,7 @@ impl fmt::Display for Trace<'_> {
 
 /// A two-line trace of a single step: a header with the state of its node, and the step. Other nodes are
 /// omitted.
-pub(crate) fn single(before: &dyn Simulation, step: &Step) -> [Value; 2] {
+pub(crate) fn single_step_trace(before: &dyn Simulation, step: &Step) -> [Value; 2] {
     let mut header = header(before, &[]);
     header["initial"] = json!({});
     if let Some(node) = step.node {
@@ -60,7 +60,7 @@ pub(crate) fn single(before: &dyn Simulation, step: &Step) -> [Value; 2] {
     }
 
     let mut after = before.fork();
-    let script_line = line_of(&step.event, before).to_string();
+    let script_line = command_of(&step.event, before).to_string();
     let replayed = after.apply(&step.event, step.time);
     debug_assert!(replayed.is_ok(), "a step that has happened can be replayed");
 
@@ -95,7 +95,7 @@ impl Writer {
         }
 
         // A note does not end a partition, so that takes a step of its own.
-        let (kind, details) = describe_links(&after.facts().cuts);
+        let (kind, details) = describe_links(&after.facts().cut_links);
         if self.is_partitioned && kind == "note" {
             self.write_step("heal", step, moment, script_line, json!({}));
         }
@@ -132,7 +132,7 @@ impl Writer {
     /// The new state of the step's node under its name, unless that state is unchanged.
     fn changed_states(&self, step: &Step) -> Map<String, Value> {
         let mut states = Map::new();
-        let Some((before, after)) = &step.change else { return states };
+        let Some((before, after)) = &step.before_and_after else { return states };
 
         // The old state is written in the same form as the new one, so that the two can be compared.
         let (old_state, new_state) = if self.is_compact {
@@ -149,7 +149,7 @@ impl Writer {
 
 /// The due times of the timers that a step has started, by name.
 fn started_timers(step: &Step) -> Map<String, Value> {
-    let Some((before, after)) = &step.change else { return Map::new() };
+    let Some((before, after)) = &step.before_and_after else { return Map::new() };
     let started = after.timers.iter().filter(|timer| !before.timers.contains(timer));
     started.map(|(timer, due)| (timer.name.into(), json!(due))).collect()
 }
@@ -159,29 +159,34 @@ fn describe_event<'a>(event: &Event, script_line: &'a str, after: &dyn Simulatio
     // Most kinds are named after their script command.
     let verb = script_line.split(' ').next().unwrap_or_default();
     match event {
-        Event::Fire(_, timer, None) => ("timeout", json!({"timer": timer.name})),
-        Event::Fire(_, timer, Some(node)) => ("timeout", json!({"timer": timer.name, "choice": node.name()})),
-        Event::Slow(Ends::Node(node), span) => {
+        Event::Timeout(_, timer, None) => ("timeout", json!({"timer": timer.name})),
+        Event::Timeout(_, timer, Some(node)) => {
+            ("timeout", json!({"timer": timer.name, "choice": node.name()}))
+        }
+        Event::SetLatency(LinkSelection::Node(node), span) => {
             ("slow", json!({"node": node.name(), "latency": range_json(span)}))
         }
-        Event::Slow(Ends::Link(Link { from, to, both }), span) => {
-            ("slow", json!({"from": from.name(), "to": to.name(), "both": both, "latency": range_json(span)}))
-        }
-        Event::Timeouts(node, span) => (verb, json!({"node": node.name(), "timeouts": range_json(span)})),
+        Event::SetLatency(LinkSelection::Link(Link { from, to, is_two_way }), span) => (
+            "slow",
+            json!({"from": from.name(), "to": to.name(), "both": is_two_way, "latency": range_json(span)}),
+        ),
+        Event::SetTimeouts(node, span) => (verb, json!({"node": node.name(), "timeouts": range_json(span)})),
         Event::Request(_, command) => ("client_request", json!({"command": &**command})),
         Event::Read(_, key, mode) => {
             (verb, json!({"key": &**key, "mode": mode, "request": after.clients().len()}))
         }
-        Event::Again(number, _) => (verb, json!({"request": number})),
-        Event::Order(from, AdminCommand::Transfer(to)) => {
+        Event::Retry(number, _) => (verb, json!({"request": number})),
+        Event::Admin(from, AdminCommand::TransferLeadership(to)) => {
             (verb, json!({"from": from.name(), "to": to.name()}))
         }
-        Event::Order(_, AdminCommand::Force(members)) => (verb, json!({"members": members.to_string()})),
-        Event::Order(_, AdminCommand::Ballot(round)) => (verb, json!({"round": round})),
-        Event::Restore(_, backup) => (verb, json!({"restored": backup.moment})),
+        Event::Admin(_, AdminCommand::ForceMembers(members)) => {
+            (verb, json!({"members": members.to_string()}))
+        }
+        Event::Admin(_, AdminCommand::SetNextRound(round)) => (verb, json!({"round": round})),
+        Event::Restore(_, backup) => (verb, json!({"restored": backup.step})),
         Event::Pause(node) | Event::Resume(node) => (verb, json!({"node": node.name()})),
-        Event::Loss(percent) => ("note", json!({"loss": percent})),
-        Event::Hold(_) | Event::Release(_) | Event::Break(_) | Event::Mend(_) => ("note", json!({})),
+        Event::SetLoss(percent) => ("note", json!({"loss": percent})),
+        Event::Hold(_) | Event::Release(_) | Event::InjectBug(_) | Event::FixBug(_) => ("note", json!({})),
         _ => (verb, json!({})),
     }
 }
@@ -210,9 +215,9 @@ fn answered_reads(step: &Step, after: &dyn Simulation) -> Vec<u64> {
         return numbers;
     }
 
-    for (index, request) in after.clients().newest() {
-        let is_read = request.mode.is_some();
-        if is_read && request.reply().is_some_and(|reply| reply.when.step == step.number) {
+    for (index, request) in after.clients().newest_first() {
+        let is_read = request.read_mode.is_some();
+        if is_read && request.reply().is_some_and(|reply| reply.received_at.step == step.number) {
             numbers.push(index + 1);
         }
     }
@@ -263,18 +268,18 @@ fn header(start: &dyn Simulation, path: &[(MomentId, &Moment)]) -> Value {
     let facts = start.facts();
     let names: Vec<&str> = facts.nodes.iter().map(|node| node.id.name()).collect();
 
-    let mut bugs: BTreeSet<&str> = facts.broken.iter().map(|bug| bug.name).collect();
+    let mut bugs: BTreeSet<&str> = facts.injected_bugs.iter().map(|bug| bug.name).collect();
     for (_, moment) in path {
-        if let Event::Break(bug) = &moment.event {
+        if let Event::InjectBug(bug) = &moment.event {
             bugs.insert(bug.name);
         }
     }
 
     // An extra option is listed only if it differs from its default.
     let mut options = json!({"broken": bugs});
-    for option in facts.profile.choices {
-        let has_default_value = facts.config.is(option, option.usual);
-        if !option.extra || !has_default_value {
+    for option in facts.profile.options {
+        let has_default_value = facts.config.option_is(option, option.default_value);
+        if !option.is_extension || !has_default_value {
             options[option.name] = option_json(&option.get(&facts.config));
         }
     }
@@ -306,7 +311,7 @@ fn option_json(value: &str) -> Value {
 fn message_json(message: &dyn AnyEnvelope) -> Value {
     let from = message.from().name();
     let to = message.to().name();
-    let mut object = json!({"id": message.id().0, "type": message.kind().trace, "from": from, "to": to});
+    let mut object = json!({"id": message.id().0, "type": message.kind().trace_name, "from": from, "to": to});
     if let Some(id) = message.reply_to() {
         object["in_reply_to"] = id.0.into();
     }
@@ -314,21 +319,21 @@ fn message_json(message: &dyn AnyEnvelope) -> Value {
 }
 
 fn state_json(node: &NodeFacts) -> Value {
-    with_fields(json!({"up": node.up}), node.traced())
+    with_fields(json!({"up": node.up}), node.traced_fields())
 }
 
 /// A state whose log begins at the first entry that has changed, with the index of that entry in `log_from`.
 fn compact_state_json(before: &NodeFacts, after: &NodeFacts) -> Value {
     let mut fields = Vec::new();
-    for (name, value) in after.traced() {
+    for (name, value) in after.traced_fields() {
         // After a new snapshot, the entries begin at another index, and all of them are written.
         if name == "log"
             && let Datum::Entries(new) = &value
             && let Some(Datum::Entries(old)) = before.field(name)
-            && old.after() == new.after()
+            && old.prev_index() == new.prev_index()
         {
-            let changed = new.starting_after(old.log().common(new.log()));
-            fields.push(("log_from", Datum::Number(changed.after() + 1)));
+            let changed = new.starting_after(old.log().common_prefix_len(new.log()));
+            fields.push(("log_from", Datum::Number(changed.prev_index() + 1)));
             fields.push((name, Datum::Entries(changed)));
         } else {
             fields.push((name, value));

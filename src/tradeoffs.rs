@@ -2,7 +2,7 @@
 //!
 //! A [`Question`] is a file in `assets/tradeoffs`. It describes an [`Experiment`]: two [`Design`]s and a list of
 //! [`Fault`]s. Each design gets a [`Run`] of its own, because clients react to what their cluster does. A finished run
-//! leaves an ordinary session for the lab, and a [`Record`] from which the [`Figures`] and all sentences are computed.
+//! leaves an ordinary session for the lab, and a [`FinishedRun`] from which the [`Figures`] and all sentences are computed.
 //!
 //! All times are simulated milliseconds. There is no model of CPU, disks or bandwidth, so there is no throughput.
 //!
@@ -26,7 +26,7 @@ pub use fault::{Fault, FaultAction, Target};
 pub(crate) use figures::Figure;
 pub use figures::{Figures, Period, Span};
 pub use question::{Question, Variation, question, questions};
-pub use record::{Outage, Record};
+pub use record::{FinishedRun, Outage};
 pub use run::Run;
 pub use sites::Site;
 
@@ -68,7 +68,7 @@ impl Experiment {
     }
 
     /// Runs both designs to the end.
-    pub fn records(&self) -> [Record; 2] {
+    pub fn records(&self) -> [FinishedRun; 2] {
         self.start().map(|run| run.finish().0)
     }
 
@@ -96,7 +96,7 @@ impl Experiment {
     }
 
     /// What the model leaves out, as far as it can matter in these runs.
-    pub(crate) fn limits(&self, records: &[Record; 2], catalog: &MessageCatalog) -> String {
+    pub(crate) fn limits(&self, records: &[FinishedRun; 2], catalog: &MessageCatalog) -> String {
         let mut keys = vec![String::from("tradeoffs.limits")];
         keys.extend(self.designs.iter().map(|design| format!("tradeoffs.limits-{}", design.protocol())));
         keys.dedup();
@@ -107,7 +107,7 @@ impl Experiment {
             keys.insert(0, "tradeoffs.limits-reader".into());
         }
         let had_election =
-            |record: &Record| record.outages.iter().any(|(outage, _)| *outage == Outage::NoLeader);
+            |record: &FinishedRun| record.outages.iter().any(|(outage, _)| *outage == Outage::NoLeader);
         if self
             .designs
             .iter()

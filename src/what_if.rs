@@ -55,8 +55,8 @@ mod way_out;
 
 #[cfg(feature = "terminal")]
 pub(crate) use actions::Action;
-pub(crate) use failure::{Failure, Obstacle};
-pub(crate) use finding::Finding;
+pub(crate) use failure::{Failure, StuckReason};
+pub(crate) use finding::FailingRun;
 #[cfg(feature = "screen")]
 pub(crate) use harm::deciding_violation;
 pub(crate) use way_out::way_out;
@@ -107,9 +107,9 @@ impl Budget {
 
 /// The answer to one of the two questions, so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Verdict {
+pub(crate) struct SearchResult {
     /// A failing run. Until the verdict is final, a shorter one may replace it, or one that needs the change.
-    pub finding: Option<Arc<Finding>>,
+    pub finding: Option<Arc<FailingRun>>,
     /// The number of runs that were checked.
     pub runs: u64,
     /// The number of steps in those runs.
@@ -120,11 +120,11 @@ pub(crate) struct Verdict {
 
 /// What is known so far.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Report {
+pub(crate) struct WhatIfReport {
     /// Whether a guarantee can be violated.
-    pub safety: Verdict,
+    pub safety: SearchResult,
     /// Whether the cluster can get stuck.
-    pub progress: Verdict,
+    pub progress: SearchResult,
     /// The first violation of each helper invariant. These are not failures: a safe change may violate one.
     pub notes: Vec<Violation>,
     /// The cluster sizes that are tried.
@@ -143,9 +143,9 @@ pub(crate) struct Report {
     pub error: Option<UiText>,
 }
 
-impl Report {
+impl WhatIfReport {
     /// The run to show. One that needs the change comes before a baseline failure, and a violation before a stuck run.
-    pub(crate) fn finding(&self) -> Option<&Arc<Finding>> {
+    pub(crate) fn finding(&self) -> Option<&Arc<FailingRun>> {
         let mut findings = self.safety.finding.iter().chain(&self.progress.finding);
         let needs_change = findings.clone().find(|finding| !finding.is_baseline);
         needs_change.or_else(|| findings.next())
@@ -168,14 +168,14 @@ impl Report {
 struct Shared {
     budget: Budget,
     variants: Vec<Variant>,
-    report: Mutex<Report>,
+    report: Mutex<WhatIfReport>,
     /// A violation that the test of progress came across, and that the search for violations has yet to pick up.
     stray_violation: Mutex<Option<VariantRun>>,
     context: Arc<Context>,
 }
 
 impl Shared {
-    fn report(&self) -> MutexGuard<'_, Report> {
+    fn report(&self) -> MutexGuard<'_, WhatIfReport> {
         self.report.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -214,12 +214,12 @@ impl WhatIf {
         });
         let variants = plan::variants(setup, budget.nodes, &context)?;
 
-        let report = Mutex::new(Report {
+        let report = Mutex::new(WhatIfReport {
             sizes: plan::sizes(&variants),
             untried: plan::untried(&variants),
             has_change: variants.iter().any(|variant| variant.unchanged.is_some()),
-            has_timer_bug: setup.broken.iter().any(|bug| bug.is_timer_bug()),
-            ..Report::default()
+            has_timer_bug: setup.injected_bugs.iter().any(|bug| bug.is_timer_bug()),
+            ..WhatIfReport::default()
         });
         let shared =
             Arc::new(Shared { budget, variants, report, stray_violation: Mutex::default(), context });
@@ -265,7 +265,7 @@ impl WhatIf {
     }
 
     /// What is known so far.
-    pub(crate) fn report(&self) -> Report {
+    pub(crate) fn report(&self) -> WhatIfReport {
         let context = &self.shared.context;
         let mut report = self.shared.report().clone();
         report.error = context.error.get().cloned();

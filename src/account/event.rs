@@ -8,55 +8,55 @@
 
 use super::sentence::{self, reference_catalog};
 use super::statement::Detail;
-use super::{Account, Form, Scene, Statement, Weight, nodes_where};
+use super::{Form, Statement, StepContext, StepDescription, Weight, nodes_where};
 use crate::catalog::PROTOCOLS;
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
 use crate::model::store::is_unsupported_update;
 use crate::model::text::{grouped, join};
 use crate::model::{
-    AdminCommand, AnyEnvelope, Ballot, Command, Datum, Ends, Event, Groups, Link, MessageKind, NodeFacts,
-    NodeSet, Profile, TimeRange, UiText, Violation, labels,
+    AdminCommand, AnyEnvelope, Ballot, Command, Datum, Event, Link, LinkSelection, MessageKind, NodeFacts,
+    NodeSet, PartitionGroups, Profile, TimeRange, UiText, Violation, labels,
 };
-use crate::protocol::news::{Reply, is_rejection};
+use crate::protocol::news::{ReplyKind, is_rejection};
 use crate::sim::Step;
 
 /// Why a dropped message could not have arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Obstacle {
+pub(crate) enum DropCause {
     ReceiverDown,
     LinkDown,
     LossyNetwork,
 }
 
-impl Obstacle {
+impl DropCause {
     /// The obstacle in a step, or `None` if its message could have arrived.
-    pub fn of(step: &Step) -> Option<Obstacle> {
-        Some(match &*step.lost.as_ref()?.key {
-            crate::sim::RECEIVER_DOWN => Obstacle::ReceiverDown,
-            crate::sim::RANDOM_LOSS => Obstacle::LossyNetwork,
-            _ => Obstacle::LinkDown,
+    pub fn of(step: &Step) -> Option<DropCause> {
+        Some(match &*step.loss_reason.as_ref()?.key {
+            crate::sim::RECEIVER_DOWN => DropCause::ReceiverDown,
+            crate::sim::RANDOM_LOSS => DropCause::LossyNetwork,
+            _ => DropCause::LinkDown,
         })
     }
 }
 
 /// The catalog key of the noun for a reply, such as a vote or a rejection.
 fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
-    let (if_agrees, if_rejects) = match Reply::of(message)? {
-        Reply::Vote => ("account.vote", "account.refusal"),
-        Reply::PreVote => ("account.pre-vote", "account.refusal"),
-        Reply::Acknowledgment => ("account.acknowledgment", "account.rejection"),
-        Reply::Promise => ("account.promise", "account.rejection"),
-        Reply::Acceptance => ("account.acceptance", "account.rejection"),
-        Reply::TransactionVote => ("account.yes", "account.no"),
-        Reply::Done => ("account.done", "account.done"),
-        Reply::Inquiry => ("account.inquiry", "account.inquiry"),
+    let (if_agrees, if_rejects) = match ReplyKind::of(message)? {
+        ReplyKind::Vote => ("account.vote", "account.refusal"),
+        ReplyKind::PreVote => ("account.pre-vote", "account.refusal"),
+        ReplyKind::Acknowledgment => ("account.acknowledgment", "account.rejection"),
+        ReplyKind::Promise => ("account.promise", "account.rejection"),
+        ReplyKind::Acceptance => ("account.acceptance", "account.rejection"),
+        ReplyKind::TransactionVote => ("account.yes", "account.no"),
+        ReplyKind::CommitAcknowledgment => ("account.done", "account.done"),
+        ReplyKind::Inquiry => ("account.inquiry", "account.inquiry"),
     };
     Some(if is_rejection(message) { if_rejects } else { if_agrees })
 }
 
 pub(super) fn is_request(event: &Event) -> bool {
-    matches!(event, Event::Request(..) | Event::Read(..) | Event::Again(..))
+    matches!(event, Event::Request(..) | Event::Read(..) | Event::Retry(..))
 }
 
 /// The catalog key of the name of a violated guarantee.
@@ -71,15 +71,15 @@ pub(super) fn statement(step: &Step) -> Statement {
     }
 
     let weight = match step.event {
-        Event::Fire(..) | Event::Turn(_) => Weight::Ignored,
+        Event::Timeout(..) | Event::SpontaneousStep(_) => Weight::Ignored,
         Event::Crash(_) | Event::Wipe(_) | Event::Restore(..) => Weight::Loss,
-        Event::Cut(_) | Event::Partition(_) | Event::Break(_) => Weight::Loss,
+        Event::Cut(_) | Event::Partition(_) | Event::InjectBug(_) => Weight::Loss,
         _ => Weight::Change,
     };
     let mut statement = Statement::new(text_of_step(step), weight);
 
     // A partition and the crash of a leader have wordings of their own.
-    if let Event::Partition(Groups(groups)) = &step.event {
+    if let Event::Partition(PartitionGroups(groups)) = &step.event {
         // The picture has the sides in this order.
         let mut groups = groups.clone();
         groups.sort_by_key(|group| group.iter().next());
@@ -89,36 +89,36 @@ pub(super) fn statement(step: &Step) -> Statement {
                 UiText::plain("event.partition-in-two").with("one", first).with("other", second);
         } else if groups.len() > 2 {
             let text = UiText::plain("event.partition-in-many").with("count", groups.len());
-            statement.wording = text.with("groups", Groups(groups).to_string());
+            statement.wording = text.with("groups", PartitionGroups(groups).to_string());
         }
     }
     // A menu offers a bug by its title, and the status line shows its name.
-    if let Event::Break(bug) = &step.event {
+    if let Event::InjectBug(bug) = &step.event {
         let title = format!("bug.{}.title", bug.name);
         if reference_catalog().has(&title) {
             statement.set("kind", title).set_outcome("event.break.titled");
         }
     }
-    if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.change)
-        && before.status.office().is_some()
+    if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.before_and_after)
+        && before.status.leader_kind().is_some()
     {
-        statement.set("role", before.status.word).set_outcome("event.crash.in-office");
+        statement.set("role", before.status.role_key).set_outcome("event.crash.in-office");
     }
     statement
 }
 
 /// What the network did with a message.
 fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
-    let (key, weight) = match (&step.event, Obstacle::of(step)) {
+    let (key, weight) = match (&step.event, DropCause::of(step)) {
         (Event::Drop(_), None) if message.from() == message.to() => ("account.dropped-own", Weight::Change),
         (Event::Drop(_), None) => ("account.dropped", Weight::Change),
-        (Event::Drop(_), Some(Obstacle::LossyNetwork)) => ("account.lost-at-random", Weight::Surprise),
-        (Event::Drop(_), Some(Obstacle::LinkDown)) => ("account.cut-off", Weight::Ignored),
-        (Event::Drop(_), Some(Obstacle::ReceiverDown)) if message.from() != message.to() => {
+        (Event::Drop(_), Some(DropCause::LossyNetwork)) => ("account.lost-at-random", Weight::Surprise),
+        (Event::Drop(_), Some(DropCause::LinkDown)) => ("account.cut-off", Weight::Ignored),
+        (Event::Drop(_), Some(DropCause::ReceiverDown)) if message.from() != message.to() => {
             ("account.undeliverable", Weight::Ignored)
         }
         // The node sent the message to itself, and then went down.
-        (Event::Drop(_), Some(Obstacle::ReceiverDown)) => match message.kind().line {
+        (Event::Drop(_), Some(DropCause::ReceiverDown)) => match message.kind().script_name {
             "propose" => ("account.own-proposal", Weight::Ignored),
             "command" => ("account.own-command", Weight::Ignored),
             _ => ("account.own-message", Weight::Ignored),
@@ -129,7 +129,8 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
         // The remaining event with a message is its delivery.
         _ => ("account.arrives", Weight::Ignored),
     };
-    let mut statement = Statement::new(UiText { key: key.into(), values: sentence_values(message) }, weight);
+    let mut statement =
+        Statement::new(UiText { key: key.into(), arguments: sentence_values(message) }, weight);
 
     if let Some(noun) = reply_noun(message) {
         statement.set("kind", String::from(noun));
@@ -138,35 +139,39 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
 }
 
 /// Blames the cut for a message whose receiver is also down. The message meets the cut first.
-pub(super) fn explain_loss(account: &mut Account, scene: &Scene<'_>) {
-    if Obstacle::of(scene.step) == Some(Obstacle::ReceiverDown)
-        && let Some(message) = scene.step.message()
-        && scene.cluster.facts().is_cut(message.from(), message.to())
+pub(super) fn explain_loss(description: &mut StepDescription, context: &StepContext<'_>) {
+    if DropCause::of(context.step) == Some(DropCause::ReceiverDown)
+        && let Some(message) = context.step.message()
+        && context.cluster.facts().is_cut(message.from(), message.to())
     {
-        account.event.wording.key = "account.cut-off".into();
+        description.event.wording.key = "account.cut-off".into();
     }
 }
 
 /// Rewords a `heal` of all links if no link has been cut or slowed since the previous one.
-pub(super) fn explain_heal(account: &mut Account, scene: &Scene<'_>) {
-    if account.step.event != Event::Heal(None) {
+pub(super) fn explain_heal(description: &mut StepDescription, context: &StepContext<'_>) {
+    if description.step.event != Event::Heal(None) {
         return;
     }
 
-    let events = scene.past().map(|(_, moment)| &moment.event);
+    let events = context.past().map(|(_, moment)| &moment.event);
     let mut since_last_heal = events.take_while(|event| **event != Event::Heal(None));
-    let was_damaged = since_last_heal
-        .any(|event| matches!(event, Event::Cut(_) | Event::Partition(_) | Event::Slow(..) | Event::Loss(_)));
+    let was_damaged = since_last_heal.any(|event| {
+        matches!(event, Event::Cut(_) | Event::Partition(_) | Event::SetLatency(..) | Event::SetLoss(_))
+    });
     if !was_damaged {
-        account.event.set_outcome("event.heal.idle");
-        account.event.cause = Detail::Omitted;
+        description.event.set_outcome("event.heal.idle");
+        description.event.cause = Detail::Omitted;
     }
 }
 
 /// Names the slow link, if a node has timed out while its leader's message of this type was on one.
-pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, scene: &Scene<'_>) {
-    let (Event::Fire(node, ..), Some((before, _))) = (&scene.step.event, &scene.step.change) else { return };
-    let facts = scene.cluster.facts();
+pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, context: &StepContext<'_>) {
+    let (Event::Timeout(node, ..), Some((before, _))) = (&context.step.event, &context.step.before_and_after)
+    else {
+        return;
+    };
+    let facts = context.cluster.facts();
 
     for flight in facts.messages.iter().filter(|flight| !flight.held) {
         let message = flight.message();
@@ -174,9 +179,9 @@ pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, s
         let is_awaited =
             message.kind() == heartbeat && message.to() == *node && message.epoch() >= before.epoch;
 
-        let time = flight.due.saturating_sub(flight.sent);
+        let time = flight.due.saturating_sub(flight.sent_at);
         let is_slowed =
-            facts.slow.iter().any(|(link, latency)| *link == (leader, *node) && time >= latency.0);
+            facts.slow_links.iter().any(|(link, latency)| *link == (leader, *node) && time >= latency.0);
         if is_awaited && is_slowed && !facts.is_cut(leader, *node) {
             action.set("from", leader).set("time", time).set_cause("event.slow.timed-out");
             return;
@@ -185,12 +190,14 @@ pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, s
 }
 
 /// Makes the cause of a restart say what the node has lost since its crash.
-pub(super) fn explain_restart(account: &mut Account, scene: &Scene<'_>) {
-    let Event::Restart(node) = account.step.event else { return };
+pub(super) fn explain_restart(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Event::Restart(node) = description.step.event else { return };
     // The first action that breaks no rule is the restart itself.
-    let Some(restart) = account.actions.iter_mut().find(|action| action.weight < Weight::Bug) else { return };
+    let Some(restart) = description.actions.iter_mut().find(|action| action.weight < Weight::Bug) else {
+        return;
+    };
 
-    let latest_loss = scene.past().find(|(_, moment)| {
+    let latest_loss = context.past().find(|(_, moment)| {
         let is_loss = matches!(moment.event, Event::Crash(_) | Event::Wipe(_) | Event::Restore(..));
         is_loss && moment.event.node() == Some(node)
     });
@@ -205,7 +212,7 @@ pub(super) fn explain_restart(account: &mut Account, scene: &Scene<'_>) {
         Event::Restore(..) => restart.cause = Detail::Case("event.restart.restored"),
         _ => {
             // After an ordinary crash, the usual cause is right. Only a bug loses more.
-            if let Some(bug) = bug_at(id, scene) {
+            if let Some(bug) = bug_at(id, context) {
                 restart.cause = Detail::Other(bug.outcome(Form::Full));
             }
         }
@@ -213,9 +220,9 @@ pub(super) fn explain_restart(account: &mut Account, scene: &Scene<'_>) {
 }
 
 /// What an injected bug did in the step that led to a moment.
-fn bug_at(moment: MomentId, scene: &Scene<'_>) -> Option<Statement> {
-    let step = scene.history.step_to(moment)?;
-    Account::without_run(&step).actions.into_iter().find(|action| action.is_bug)
+fn bug_at(moment: MomentId, context: &StepContext<'_>) -> Option<Statement> {
+    let step = context.history.step_to(moment)?;
+    StepDescription::without_run(&step).actions.into_iter().find(|action| action.is_bug)
 }
 
 /// Describes the event of a step without its reasons.
@@ -225,11 +232,11 @@ pub(crate) fn describe(step: &Step, catalog: &MessageCatalog) -> String {
         None => text_of_step(step),
     };
     let mut description = catalog.format(&event);
-    description.extend(step.lost.iter().map(|lost| catalog.format(lost)));
+    description.extend(step.loss_reason.iter().map(|lost| catalog.format(lost)));
 
     // Warn about a command that looks like an update, but that the store does not support.
-    if let (Event::Request(_, command), Some((_, after))) = (&step.event, &step.change)
-        && after.profile.node_facts().any(|field| field.name == "store")
+    if let (Event::Request(_, command), Some((_, after))) = (&step.event, &step.before_and_after)
+        && after.profile.fact_fields().any(|field| field.name == "store")
         && is_unsupported_update(command)
     {
         description.push_str(catalog.get("event.strange"));
@@ -240,7 +247,7 @@ pub(crate) fn describe(step: &Step, catalog: &MessageCatalog) -> String {
 /// Like [`text`], for an event without a message. A change of members names only the nodes that join or leave.
 fn text_of_step(step: &Step) -> UiText {
     if let Event::Request(_, command) = &step.event
-        && let Some((before, _)) = &step.change
+        && let Some((before, _)) = &step.before_and_after
         && let Some(change) = change_of_members(command, before)
     {
         return change;
@@ -250,7 +257,7 @@ fn text_of_step(step: &Step) -> UiText {
 
 /// The text for a request that only adds voters, or only removes some.
 fn change_of_members(command: &Command, node: &NodeFacts) -> Option<UiText> {
-    let requested = labels::configuration(command)?.values;
+    let requested = labels::describe_configuration(command)?.arguments;
     let Datum::Nodes(old_voters) = node.field("members")? else { return None };
     let Datum::Nodes(old_learners) = node.field("learners")? else { return None };
     let new_voters = sentence::nodes(&requested, "voters");
@@ -279,29 +286,29 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
     let usual = UiText::plain(format!("event.{verb}")).with("node", event.node());
 
     match event {
-        Event::Fire(_, timer, _) => usual.with("timer", timer.name),
+        Event::Timeout(_, timer, _) => usual.with("timer", timer.name),
         Event::Request(_, command) => {
             UiText { key: request_key(command).into(), ..usual.with("command", command) }
         }
         Event::Read(_, key, mode) => usual.with("key", key).with("mode", *mode),
-        Event::Again(number, _) => usual.with("number", *number),
-        Event::Restore(_, backup) => usual.with("moment", backup.moment),
-        Event::Order(_, AdminCommand::Transfer(to)) => usual.with("other", *to),
-        Event::Order(_, AdminCommand::Force(members)) => usual.with("members", *members),
-        Event::Order(node, AdminCommand::Ballot(round)) => {
+        Event::Retry(number, _) => usual.with("number", *number),
+        Event::Restore(_, backup) => usual.with("moment", backup.step),
+        Event::Admin(_, AdminCommand::TransferLeadership(to)) => usual.with("other", *to),
+        Event::Admin(_, AdminCommand::ForceMembers(members)) => usual.with("members", *members),
+        Event::Admin(node, AdminCommand::SetNextRound(round)) => {
             usual.with("ballot", Ballot { round: *round, proposer: *node })
         }
-        Event::Cut(link) => about_link(if link.both { "event.cut-both" } else { "event.cut" }, *link),
+        Event::Cut(link) => about_link(if link.is_two_way { "event.cut-both" } else { "event.cut" }, *link),
         Event::Partition(groups) => UiText::plain("event.partition").with("groups", groups.to_string()),
         Event::Heal(Some(link)) => {
-            about_link(if link.both { "event.heal-link-both" } else { "event.heal-link" }, *link)
+            about_link(if link.is_two_way { "event.heal-link-both" } else { "event.heal-link" }, *link)
         }
-        Event::Slow(ends, delay) => about_delay(*ends, *delay),
-        Event::Loss(0) => UiText::plain("event.loss-no-more"),
-        Event::Loss(percent) => usual.with("percent", u64::from(*percent)),
-        Event::Timeouts(_, Some(span)) => usual.with("time", range_in_prose(*span)),
-        Event::Timeouts(node, None) => UiText::plain("event.timeouts-usual").with("node", *node),
-        Event::Break(bug) | Event::Mend(bug) => usual.with("name", String::from(bug.name)),
+        Event::SetLatency(ends, delay) => about_delay(*ends, *delay),
+        Event::SetLoss(0) => UiText::plain("event.loss-no-more"),
+        Event::SetLoss(percent) => usual.with("percent", u64::from(*percent)),
+        Event::SetTimeouts(_, Some(span)) => usual.with("time", range_in_prose(*span)),
+        Event::SetTimeouts(node, None) => UiText::plain("event.timeouts-usual").with("node", *node),
+        Event::InjectBug(bug) | Event::FixBug(bug) => usual.with("name", String::from(bug.name)),
         Event::Deliver(_) => with_article(with_message(usual, message), catalog),
         _ => with_message(usual, message),
     }
@@ -310,15 +317,15 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
 /// Replaces the arguments of a text with those that describe a message, if there is one.
 fn with_message(text: UiText, message: Option<&dyn AnyEnvelope>) -> UiText {
     match message {
-        Some(message) => UiText { values: sentence_values(message), ..text },
+        Some(message) => UiText { arguments: sentence_values(message), ..text },
         None => text,
     }
 }
 
 fn request_key(command: &str) -> &'static str {
-    if labels::configuration(command).is_some() {
+    if labels::describe_configuration(command).is_some() {
         "event.request-members"
-    } else if labels::transfer(command).is_some() {
+    } else if labels::describe_transfer(command).is_some() {
         "event.request-transfer"
     } else {
         "event.request"
@@ -326,14 +333,14 @@ fn request_key(command: &str) -> &'static str {
 }
 
 /// Says that some links have this delay from now on, or their usual one.
-fn about_delay(ends: Ends, delay: Option<TimeRange>) -> UiText {
+fn about_delay(ends: LinkSelection, delay: Option<TimeRange>) -> UiText {
     let text = match (ends, delay) {
-        (Ends::Node(node), Some(_)) => UiText::plain("event.slow-node").with("node", node),
-        (Ends::Node(node), None) => UiText::plain("event.usual-speed-node").with("node", node),
-        (Ends::Link(link), Some(_)) if link.both => about_link("event.slow-both", link),
-        (Ends::Link(link), None) if link.both => about_link("event.usual-speed-both", link),
-        (Ends::Link(link), Some(_)) => about_link("event.slow", link),
-        (Ends::Link(link), None) => about_link("event.usual-speed", link),
+        (LinkSelection::Node(node), Some(_)) => UiText::plain("event.slow-node").with("node", node),
+        (LinkSelection::Node(node), None) => UiText::plain("event.usual-speed-node").with("node", node),
+        (LinkSelection::Link(link), Some(_)) if link.is_two_way => about_link("event.slow-both", link),
+        (LinkSelection::Link(link), None) if link.is_two_way => about_link("event.usual-speed-both", link),
+        (LinkSelection::Link(link), Some(_)) => about_link("event.slow", link),
+        (LinkSelection::Link(link), None) => about_link("event.usual-speed", link),
     };
     text.with("time", delay.map(range_in_prose))
 }
@@ -350,16 +357,18 @@ fn about_link(key: &'static str, link: Link) -> UiText {
 /// The built-in protocol that a message belongs to. Multi-Paxos shares the types of Paxos, and adds a slot.
 fn built_in_profile(message: &dyn AnyEnvelope) -> Option<&'static Profile> {
     let has_slot = message.field("slot").is_some();
-    let mut profiles =
-        PROTOCOLS.iter().map(|entry| entry.profile).filter(|profile| !(has_slot && profile.purpose.one));
-    profiles.find(|profile| profile.kinds.iter().any(|listed| std::ptr::eq(*listed, message.kind())))
+    let mut profiles = PROTOCOLS
+        .iter()
+        .map(|entry| entry.profile)
+        .filter(|profile| !(has_slot && profile.liveness.is_single_decree));
+    profiles.find(|profile| profile.message_kinds.iter().any(|listed| std::ptr::eq(*listed, message.kind())))
 }
 
 /// Refers to a message by its sender, label, receiver and number.
 pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
     let label = match built_in_profile(message) {
-        Some(profile) => labels::message(message, profile, false, &labels::in_sentence),
-        None => UiText::plain(message.kind().line),
+        Some(profile) => labels::message_label(message, profile, false, &labels::value_in_sentence),
+        None => UiText::plain(message.kind().script_name),
     };
 
     let mut text = UiText::plain("why.message")
@@ -367,13 +376,13 @@ pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
         .with("to", message.to())
         .with("kind", label.key.into_owned())
         .with("message", message.id().to_string());
-    text.values.extend(label.values);
+    text.arguments.extend(label.arguments);
     text
 }
 
 /// The values that describe a message in a full sentence, where some labels have a longer form.
 fn sentence_values(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
-    let mut values = about_message(message).values;
+    let mut values = about_message(message).arguments;
     for (name, value) in &mut values {
         // For a built-in protocol, `kind` is the catalog key of the label, whose longer form ends in `-whole`.
         if *name == "kind" && built_in_profile(message).is_some() {
@@ -386,7 +395,7 @@ fn sentence_values(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
 
 /// Gives a message's label an indefinite article if it is a common noun, as in "a heartbeat".
 fn with_article(mut text: UiText, catalog: &MessageCatalog) -> UiText {
-    for (_, value) in text.values.iter_mut().filter(|(name, _)| *name == "kind") {
+    for (_, value) in text.arguments.iter_mut().filter(|(name, _)| *name == "kind") {
         let key = format!("{value}-indefinite");
         if catalog.has(&key) {
             *value = key.into();
@@ -403,7 +412,7 @@ pub(crate) fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
 
     let mut labels_and_receivers = Vec::new();
     for message in &step.sent {
-        let text = UiText { key: "event.sent".into(), values: sentence_values(&**message) };
+        let text = UiText { key: "event.sent".into(), arguments: sentence_values(&**message) };
         labels_and_receivers.push((catalog.format(&with_article(text, catalog)), message.to()));
     }
 

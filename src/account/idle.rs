@@ -14,17 +14,17 @@ const ROUND_STEPS: usize = 3;
 /// request to catch up and a message that the user drops.
 pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
     let Some(moment) = timeline.moment(step) else { return false };
-    let summary = &moment.mark;
-    let has_changed_state = summary.touch != ChangedFields::default();
+    let summary = &moment.summary;
+    let has_changed_state = summary.changed_fields != ChangedFields::default();
     if has_changed_state || !summary.violated_guarantees().is_empty() {
         return false;
     }
 
     let is_routine = match moment.event {
-        Event::Fire(..) => true,
+        Event::Timeout(..) => true,
         Event::Deliver(_) => summary.sent.iter().all(|reply| !reports_trouble(&**reply)),
         // The network has dropped the message, and not the user.
-        Event::Drop(_) => moment.scheduled,
+        Event::Drop(_) => moment.is_scheduled,
         _ => false,
     };
     if !is_routine || !follows_heartbeat(timeline, step) {
@@ -48,21 +48,22 @@ pub(crate) fn acknowledges_heartbeat(message: &dyn AnyEnvelope, timeline: &Timel
 
 /// Whether a message acknowledges or rejects a heartbeat.
 pub(crate) fn answers_heartbeat(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-    is_reply(message) && timeline.message(message.step()).is_some_and(|request| is_heartbeat(&**request))
+    is_reply(message)
+        && timeline.message(message.sent_in_step()).is_some_and(|request| is_heartbeat(&**request))
 }
 
 /// Whether a step is a heartbeat timer, or acts on a heartbeat or on the reply to one.
 pub(super) fn follows_heartbeat(timeline: &Timeline<'_>, mut step: u64) -> bool {
     for _ in 0..ROUND_STEPS {
         if let Some(moment) = timeline.moment(step)
-            && matches!(moment.event, Event::Fire(_, timer, _) if timer.beats)
+            && matches!(moment.event, Event::Timeout(_, timer, _) if timer.is_heartbeat)
         {
             return true;
         }
 
         // Go back to the step that sent this step's message.
-        let Some(route) = timeline.mark(step).and_then(|mark| mark.route) else { break };
-        step = route.sent;
+        let Some(route) = timeline.summary(step).and_then(|mark| mark.route) else { break };
+        step = route.sent_in_step;
     }
     false
 }

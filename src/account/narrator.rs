@@ -3,7 +3,7 @@
 //! A rule's usual wording has to be true in every case, so it says little. A narrator replaces it with a more specific
 //! one where the facts allow that: first from the step alone, then from its scene, and finally from the whole phase.
 
-use super::{Account, Scene, Statement, Weight};
+use super::{Statement, StepContext, StepDescription, Weight};
 use crate::model::{Datum, Field, Profile, Rule};
 use crate::protocol;
 use std::ops::RangeInclusive;
@@ -29,13 +29,13 @@ pub(super) struct Narrator {
     /// The argument that says which entry, slot or transaction a statement is about.
     position: Option<&'static str>,
     /// Chooses more specific wordings, as far as the step alone allows.
-    pub refine: fn(&mut Account),
+    pub refine: fn(&mut StepDescription),
     /// Chooses those wordings that depend on the other nodes or on the past.
-    pub add_context: fn(&mut Account, &Scene<'_>),
+    pub add_context: fn(&mut StepDescription, &StepContext<'_>),
     /// Removes or corrects the statements of a phase that its later steps have overtaken.
-    pub update: fn(&mut Vec<Statement>, &Scene<'_>),
+    pub update: fn(&mut Vec<Statement>, &StepContext<'_>),
     /// Relates the statements of a phase to each other, before its explanation is picked from them.
-    pub conclude: fn(&mut Vec<Statement>, &Scene<'_>),
+    pub conclude: fn(&mut Vec<Statement>, &StepContext<'_>),
 }
 
 impl Narrator {

@@ -3,7 +3,7 @@
 //! Sentences are chosen by weight, but a reader takes their order for that of time. "n1 replaces its entry. n1 steps
 //! down." would describe a leader that overwrites its own log.
 
-use super::{Account, Effect, Rank, Sentence, Statement};
+use super::{Impact, Rank, Sentence, Statement, StepDescription};
 use crate::model::NodeId;
 use std::cmp::Reverse;
 
@@ -15,16 +15,21 @@ pub(super) struct Occurrence {
     pub index: usize,
     pub node: Option<NodeId>,
     /// What that step did to its node.
-    pub effect: Effect,
+    pub effect: Impact,
 }
 
 impl Occurrence {
     /// Later than every step.
-    pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Effect::None };
+    pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Impact::None };
 
     /// The statement with this position in the account of a step.
-    pub fn in_account(account: &Account, index: usize) -> Occurrence {
-        Occurrence { step: account.step.number, index, node: account.step.node, effect: account.effect }
+    pub fn in_account(description: &StepDescription, index: usize) -> Occurrence {
+        Occurrence {
+            step: description.step.number,
+            index,
+            node: description.step.node,
+            effect: description.effect,
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use crate::sim::Step;
 
 /// What a step did to its node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Effect {
+pub(crate) enum Impact {
     /// The node has received an acknowledgment that tells it nothing new.
     Repetition,
     None,
@@ -33,16 +33,16 @@ enum Tier {
 pub(crate) struct Rank {
     tier: Tier,
     pub(super) weight: Weight,
-    effect: Effect,
+    effect: Impact,
 }
 
-impl Effect {
-    pub fn of(step: &Step) -> Effect {
-        match &step.change {
-            _ if is_refusal(step) => Effect::Refusal,
-            Some((before, after)) if !before.has_same_state(after) => Effect::Change,
-            Some(_) if step.message().is_some_and(is_acknowledgment) => Effect::Repetition,
-            _ => Effect::None,
+impl Impact {
+    pub fn of(step: &Step) -> Impact {
+        match &step.before_and_after {
+            _ if is_refusal(step) => Impact::Refusal,
+            Some((before, after)) if !before.has_same_state(after) => Impact::Change,
+            Some(_) if step.message().is_some_and(is_acknowledgment) => Impact::Repetition,
+            _ => Impact::None,
         }
     }
 }
@@ -50,7 +50,7 @@ impl Effect {
 /// Whether a node turns down the request that it receives, with a reply or in silence.
 pub(crate) fn is_refusal(step: &Step) -> bool {
     let (Event::Deliver(_), Some(message), Some((before, after))) =
-        (&step.event, step.message(), &step.change)
+        (&step.event, step.message(), &step.before_and_after)
     else {
         return false;
     };
@@ -59,7 +59,7 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
     }
 
     let narrator = Narrator::of(after.profile);
-    let mut followed = step.reasons.iter().filter(|reason| reason.broken.is_none());
+    let mut followed = step.reasons.iter().filter(|reason| reason.bug.is_none());
     !is_reply(message)
         && followed.any(|reason| narrator.is_surprise(reason.rule))
         && before.has_same_state(after)
@@ -67,14 +67,14 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 
 impl Rank {
     pub(super) const LOWEST: Rank =
-        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Effect::Repetition };
+        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Impact::Repetition };
 
-    pub fn of(weight: Weight, effect: Effect) -> Rank {
+    pub fn of(weight: Weight, effect: Impact) -> Rank {
         let tier = match effect {
-            Effect::Repetition if weight < Weight::Change => return Rank::LOWEST,
+            Impact::Repetition if weight < Weight::Change => return Rank::LOWEST,
             _ if weight >= Weight::Success => Tier::Change,
-            Effect::Change if weight >= Weight::Change => Tier::Change,
-            Effect::None if weight < Weight::Change => Tier::Idle,
+            Impact::Change if weight >= Weight::Change => Tier::Change,
+            Impact::None if weight < Weight::Change => Tier::Idle,
             _ => Tier::Remark,
         };
         Rank { tier, weight, effect }
@@ -85,6 +85,6 @@ impl Statement {
     /// Its rank among the statements of an explanation.
     pub(super) fn rank(&self) -> Rank {
         let effect = self.occurrences.iter().map(|occurrence| occurrence.effect).max();
-        Rank::of(self.weight, effect.unwrap_or(Effect::None))
+        Rank::of(self.weight, effect.unwrap_or(Impact::None))
     }
 }

@@ -1,11 +1,11 @@
 //! The context of a step: the cluster after it, and the path that led there.
 //!
-//! A narrator asks a [`Scene`] for facts that the step does not show. An [`AccountReader`] replays the steps of a
+//! A narrator asks a [`StepContext`] for facts that the step does not show. An [`StepDescriber`] replays the steps of a
 //! history and provides the scene of each.
 //!
 //! A *moment* is the state after a step. Its `mark` summarizes that step, including the messages that it sent.
 
-use super::Account;
+use super::StepDescription;
 use crate::history::timeline::Timeline;
 use crate::history::{History, HistoryReader, Moment, MomentId};
 use crate::model::{AnyEnvelope, Event, InjectedBug, NodeFacts, NodeId, SafetyHistory};
@@ -14,7 +14,7 @@ use std::iter::successors;
 
 /// A step with its surroundings. The step need not be in the history yet.
 #[derive(Clone, Copy)]
-pub(crate) struct Scene<'a> {
+pub(crate) struct StepContext<'a> {
     pub history: &'a History,
     /// The moment at which the step begins.
     pub previous: MomentId,
@@ -36,7 +36,7 @@ pub(super) enum Loss {
     Otherwise,
 }
 
-impl<'a> Scene<'a> {
+impl<'a> StepContext<'a> {
     /// The moments before the step, the latest first.
     pub(super) fn past(&self) -> impl Iterator<Item = (MomentId, &'a Moment)> + use<'a> {
         let history = self.history;
@@ -46,7 +46,7 @@ impl<'a> Scene<'a> {
 
     /// The messages that were sent before this step, those of the latest step first.
     pub(super) fn sent_earlier(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
-        self.past().flat_map(|(_, moment)| &moment.mark.sent).map(|message| &**message)
+        self.past().flat_map(|(_, moment)| &moment.summary.sent).map(|message| &**message)
     }
 
     /// The moments since a node last sent a matching message, the latest first.
@@ -57,7 +57,7 @@ impl<'a> Scene<'a> {
     ) -> Vec<(MomentId, &'a Moment)> {
         let mut moments = Vec::new();
         for (id, moment) in self.past() {
-            if moment.mark.sent.iter().any(|message| message.from() == node && matches(&**message)) {
+            if moment.summary.sent.iter().any(|message| message.from() == node && matches(&**message)) {
                 break;
             }
             moments.push((id, moment));
@@ -95,23 +95,25 @@ impl<'a> Scene<'a> {
         let Some(message) = self.step.message() else { return false };
         let timeline = Timeline::through(self.history, self.previous);
         let in_flight =
-            self.past().map(|(_, moment)| moment).take_while(|moment| moment.step > message.step());
+            self.past().map(|(_, moment)| moment).take_while(|moment| moment.step > message.sent_in_step());
 
         let deliveries = in_flight.filter(|moment| matches!(moment.event, Event::Deliver(_)));
         deliveries.filter_map(|moment| timeline.message(moment.step)).any(|other| {
-            (other.from(), other.to()) == (message.from(), message.to()) && other.step() > message.step()
+            (other.from(), other.to()) == (message.from(), message.to())
+                && other.sent_in_step() > message.sent_in_step()
         })
     }
 
     /// Replays the step that sent a message.
     pub(super) fn replay_sending(&self, message: &dyn AnyEnvelope) -> Option<Step> {
-        self.history.step_to(Timeline::through(self.history, self.previous).id(message.step())?)
+        self.history
+            .step_to(Timeline::through(self.history, self.previous).moment_id(message.sent_in_step())?)
     }
 
     /// A node's state just before its latest crash.
     pub(super) fn before_crash(&self, node: NodeId) -> Option<NodeFacts> {
         let (crash, _) = self.past().find(|(_, moment)| moment.event == Event::Crash(node))?;
-        self.history.step_to(crash)?.change.map(|(before, _)| before)
+        self.history.step_to(crash)?.before_and_after.map(|(before, _)| before)
     }
 
     /// How a node has lost what it announced in its last matching message, such as a vote. The first loss counts.
@@ -133,22 +135,26 @@ impl<'a> Scene<'a> {
 
     /// Whether a bug is injected, or `None` if that is secret.
     pub(super) fn has_bug(&self, bug: &InjectedBug) -> Option<bool> {
-        if self.cluster.config().secret { None } else { Some(self.cluster.facts().broken.contains(&bug)) }
+        if self.cluster.config().hides_bugs {
+            None
+        } else {
+            Some(self.cluster.facts().injected_bugs.contains(&bug))
+        }
     }
 }
 
 /// Whether a bug that is no secret has changed a step.
 pub(crate) fn has_bug_acted(step: &Step) -> bool {
-    step.reasons.iter().any(|reason| reason.broken.is_some())
+    step.reasons.iter().any(|reason| reason.bug.is_some())
 }
 
 /// Replays the steps of a history for their accounts. Steps that are read in order need no jump.
-pub(crate) struct AccountReader<'a> {
+pub(crate) struct StepDescriber<'a> {
     history: &'a History,
     position: Option<Position>,
 }
 
-/// The step that an [`AccountReader`] has read last.
+/// The step that an [`StepDescriber`] has read last.
 struct Position {
     reader: HistoryReader,
     moment: MomentId,
@@ -157,13 +163,13 @@ struct Position {
     earlier: SafetyHistory,
 }
 
-impl<'a> AccountReader<'a> {
-    pub fn new(history: &'a History) -> AccountReader<'a> {
-        AccountReader { history, position: None }
+impl<'a> StepDescriber<'a> {
+    pub fn new(history: &'a History) -> StepDescriber<'a> {
+        StepDescriber { history, position: None }
     }
 
     /// The account of the step that led to a moment.
-    pub fn read(&mut self, moment: MomentId) -> Option<Account> {
+    pub fn read(&mut self, moment: MomentId) -> Option<StepDescription> {
         let parent = self.history.moment(moment)?.parent;
 
         // Continue from the previous step if that is the parent, and otherwise jump there.
@@ -172,16 +178,16 @@ impl<'a> AccountReader<'a> {
             _ => HistoryReader::new(self.history, parent),
         };
 
-        let earlier = reader.sim().safety().clone();
-        let step = reader.read(self.history, moment)?;
+        let earlier = reader.cluster().safety().clone();
+        let step = reader.move_to(self.history, moment)?;
         self.position = Some(Position { reader, moment, step, earlier });
-        Some(Account::of(&self.scene()?))
+        Some(StepDescription::of(&self.scene()?))
     }
 
     /// The surroundings of the step that was read last.
-    pub fn scene(&self) -> Option<Scene<'_>> {
+    pub fn scene(&self) -> Option<StepContext<'_>> {
         let Position { reader, moment, step, earlier } = self.position.as_ref()?;
         let previous = self.history.moment(*moment)?.parent;
-        Some(Scene { history: self.history, previous, step, earlier, cluster: reader.sim() })
+        Some(StepContext { history: self.history, previous, step, earlier, cluster: reader.cluster() })
     }
 }

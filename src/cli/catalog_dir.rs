@@ -32,11 +32,11 @@ pub fn load(folder: &Path) -> Result<(), Diagnostic> {
 /// Reads and checks one catalog file. Its text is leaked, because catalogs live as long as the program.
 fn read_source(path: &Path) -> Result<&'static str, Diagnostic> {
     let file = path.display().to_string();
-    let text = decode(&files::read(&file)?).valid().map_err(|invalid| invalid.error_in(&file))?;
+    let text = decode(&files::read(&file)?).into_valid_text().map_err(|invalid| invalid.error_in(&file))?;
     let text: &'static str = String::leak(text);
 
     match i18n::check_source(text) {
         Ok(()) => Ok(text),
-        Err(why) => Err(Diagnostic::plain("error.read").with("file", file).with("why", why)),
+        Err(why) => Err(Diagnostic::from_key("error.read").with("file", file).with("why", why)),
     }
 }

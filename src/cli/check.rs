@@ -5,14 +5,14 @@
 //! read.
 //!
 //! To check a lesson is to play it and to test the *claims* that its text makes about the run, some of which need a
-//! search. The result is called its `Proof`. A `Fault` is a position in the file with a `Diagnostic` in its field
+//! search. The result is called its `CheckReport`. A `LessonProblem` is a position in the file with a `Diagnostic` in its field
 //! `trouble`, whose kind is told by the catalog key of its message.
 
 use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
-use crate::lesson::check::cross_references::{self, Checked};
-use crate::lesson::check::{self, CompletedSearch, Proof, TestedConclusion};
-use crate::lesson::file::{Fault, LessonFile};
+use crate::lesson::check::cross_references::{self, LessonToCheck};
+use crate::lesson::check::{self, CheckReport, CompletedSearch, TestedConclusion};
+use crate::lesson::file::{LessonFile, LessonProblem};
 use crate::lesson::{Lesson, library, read::MAX_BYTES};
 use crate::measure::in_parallel;
 use crate::model::decoding::decode;
@@ -20,7 +20,7 @@ use crate::model::{Diagnostic, ErrorKind};
 use crate::search;
 use crate::session::describe;
 use crate::storage::files;
-use fault_printer::{FaultPrinter, Severity};
+use fault_printer::{ProblemPrinter, Severity};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -43,14 +43,14 @@ struct CheckedFile<'a> {
     /// `None` if the file could not be read as a lesson.
     lesson: Option<Arc<Lesson>>,
     /// The faults that were found, and the searches that were run.
-    proof: Proof,
+    proof: CheckReport,
     conclusions: Vec<TestedConclusion>,
 }
 
 /// Collects what is printed about the lessons.
 struct Results<'a> {
     catalog: &'a MessageCatalog,
-    printer: FaultPrinter,
+    printer: ProblemPrinter,
     /// Whether the lessons are drafts, which may lack texts in some languages.
     are_drafts: bool,
     stdout: String,
@@ -66,7 +66,7 @@ pub fn check(paths: &[PathBuf], draft: bool, no_color: bool, catalog: &MessageCa
 
     let mut results = Results {
         catalog,
-        printer: FaultPrinter::for_stderr(no_color),
+        printer: ProblemPrinter::for_stderr(no_color),
         are_drafts: draft,
         stdout: String::new(),
         stderr: String::new(),
@@ -102,8 +102,8 @@ impl Results<'_> {
     /// Adds the faults of a file, and the result of its lesson if none of them is an error.
     fn add_file(&mut self, checked: &CheckedFile<'_>) {
         let errors_before = self.errors;
-        for fault in &checked.proof.faults {
-            self.add_fault(checked, fault);
+        for problem in &checked.proof.problems {
+            self.add_problem(checked, problem);
         }
 
         if self.errors == errors_before
@@ -114,14 +114,14 @@ impl Results<'_> {
     }
 
     /// Adds a fault as an error, or as a warning if it is a missing translation in a draft.
-    fn add_fault(&mut self, checked: &CheckedFile<'_>, fault: &Fault) {
-        let message = describe::diagnostic(&fault.trouble, self.catalog);
-        let is_missing_translation = fault.trouble.kind() == ErrorKind::MissingTranslation;
+    fn add_problem(&mut self, checked: &CheckedFile<'_>, problem: &LessonProblem) {
+        let message = describe::diagnostic(&problem.diagnostic, self.catalog);
+        let is_missing_translation = problem.diagnostic.kind() == ErrorKind::MissingTranslation;
         if self.are_drafts && is_missing_translation {
             let message = self.catalog.fill("check.draft", &[("what", message.into())]);
-            self.add_message(checked, fault, &message, Severity::Warning);
+            self.add_message(checked, problem, &message, Severity::Warning);
         } else {
-            self.add_message(checked, fault, &message, Severity::Error);
+            self.add_message(checked, problem, &message, Severity::Error);
             self.errors += 1;
         }
     }
@@ -129,15 +129,21 @@ impl Results<'_> {
     fn add_valid_lesson(&mut self, checked: &CheckedFile<'_>, lesson: &Arc<Lesson>) {
         let false_conclusions = checked.conclusions.iter().flat_map(|tested| &tested.warnings);
         for warning in check::warnings(lesson).iter().chain(false_conclusions) {
-            let message = describe::diagnostic(&warning.trouble, self.catalog);
+            let message = describe::diagnostic(&warning.diagnostic, self.catalog);
             self.add_message(checked, warning, &message, Severity::Warning);
         }
         self.stdout += &describe_lesson(lesson, checked, self.catalog);
         self.valid_lessons += 1;
     }
 
-    fn add_message(&mut self, checked: &CheckedFile<'_>, fault: &Fault, message: &str, severity: Severity) {
-        self.stderr += &self.printer.format(&checked.source.name, &checked.file, fault, message, severity);
+    fn add_message(
+        &mut self,
+        checked: &CheckedFile<'_>,
+        problem: &LessonProblem,
+        message: &str,
+        severity: Severity,
+    ) {
+        self.stderr += &self.printer.format(&checked.source.name, &checked.file, problem, message, severity);
     }
 
     /// The last line, which counts the valid lessons among `total` files.
@@ -162,34 +168,34 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
     let mut checked = in_parallel(sources.len(), threads.min(sources.len()), |index| {
         let source = &sources[index];
         let file = LessonFile::new(decode(&source.bytes).text);
-        let (lesson, proof) = check::read(&source.bytes, search_threads);
+        let (lesson, report) = check::check_file(&source.bytes, search_threads);
 
         let is_valid_draft =
-            proof.faults.iter().all(|fault| fault.trouble.kind() == ErrorKind::MissingTranslation);
+            report.problems.iter().all(|problem| problem.diagnostic.kind() == ErrorKind::MissingTranslation);
         let conclusions = match &lesson {
             Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::VARIANTS),
             _ => Vec::new(),
         };
-        CheckedFile { source, file, lesson, proof, conclusions }
+        CheckedFile { source, file, lesson, proof: report, conclusions }
     });
 
-    let references: Vec<Checked<'_>> = checked.iter().map(CheckedFile::reference).collect();
-    let faults_by_file = cross_references::prove(&references, &other_built_in_ids(sources));
-    for (file, faults) in checked.iter_mut().zip(faults_by_file) {
-        file.proof.faults.extend(faults);
-        file.proof.faults.sort_by_key(Fault::position);
+    let references: Vec<LessonToCheck<'_>> = checked.iter().map(CheckedFile::reference).collect();
+    let problems_by_file = cross_references::check(&references, &other_built_in_ids(sources));
+    for (file, problems) in checked.iter_mut().zip(problems_by_file) {
+        file.proof.problems.extend(problems);
+        file.proof.problems.sort_by_key(LessonProblem::position);
     }
     checked
 }
 
 impl CheckedFile<'_> {
     /// What the comparison with other lessons needs. Even an invalid file may have an id.
-    fn reference(&self) -> Checked<'_> {
+    fn reference(&self) -> LessonToCheck<'_> {
         let id = match &self.lesson {
             Some(lesson) => lesson.id.get_ref(),
             None => cross_references::id_of(self.file.text()).unwrap_or_default(),
         };
-        Checked { name: &self.source.name, id, lesson: self.lesson.as_deref() }
+        LessonToCheck { name: &self.source.name, id, lesson: self.lesson.as_deref() }
     }
 }
 
@@ -255,7 +261,7 @@ fn read_sources(paths: &[PathBuf], problems: &mut Vec<Diagnostic>) -> Vec<Source
                     problems.push(error);
                     // `synod check raft` is a mistake that deserves its own explanation.
                     if crate::catalog::protocol(&name).is_ok() {
-                        problems.push(Diagnostic::word("check.not-protocols", &name));
+                        problems.push(Diagnostic::about_word("check.not-protocols", &name));
                     }
                 }
             }
@@ -293,7 +299,7 @@ pub fn lessons_in(folder: &Path) -> Result<Vec<String>, Diagnostic> {
 }
 
 fn no_lessons(folder: &Path) -> Diagnostic {
-    Diagnostic::plain("check.no-lessons-in").with("file", folder.display().to_string())
+    Diagnostic::from_key("check.no-lessons-in").with("file", folder.display().to_string())
 }
 
 /// Adds all `*.toml` files in a folder and its subfolders, sorted. Hidden files and links to folders are skipped.

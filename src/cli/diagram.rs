@@ -6,7 +6,7 @@ use super::report::{self, CommandResult};
 use super::script::{LineReader, open_output, protocol_and_script};
 use crate::diagram::export::{Export, Format};
 use crate::i18n::MessageCatalog;
-use crate::model::text::number;
+use crate::model::text::parse_number;
 use crate::model::{Diagnostic, UiText};
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::figure;
@@ -21,7 +21,7 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     let steps = arguments.steps.as_deref().map(parse_steps).transpose()?;
     let format = choose_format(arguments);
     if arguments.phases && format == Format::Mermaid {
-        return Err(Diagnostic::plain("sequence.no-mermaid-phases").into());
+        return Err(Diagnostic::from_key("sequence.no-mermaid-phases").into());
     }
     let output = open_output(script.as_deref(), arguments.output.as_deref())?;
     if !arguments.cluster.servers.is_empty() {
@@ -35,10 +35,10 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     lines.run_to_end(&mut session)?;
     lines.mention_other_formats(catalog);
 
-    let step_count = session.present().step();
+    let step_count = session.cluster().step_count();
     if steps.as_ref().is_some_and(|steps| *steps.start() > step_count) {
         let typed = arguments.steps.as_deref().unwrap_or_default();
-        return Err(Diagnostic::word("sequence.no-such-steps", typed).with("count", step_count).into());
+        return Err(Diagnostic::about_word("sequence.no-such-steps", typed).with("count", step_count).into());
     }
 
     let text = if arguments.phases {
@@ -78,17 +78,17 @@ fn choose_format(arguments: &DiagramArguments) -> Format {
 /// Parses `10..19`, `10..`, `..19` or `19`. Both ends are included.
 fn parse_steps(text: &str) -> Result<RangeInclusive<u64>, Diagnostic> {
     let steps = parse_range(text).filter(|steps| !steps.is_empty());
-    steps.ok_or_else(|| Diagnostic::word("sequence.bad-steps", text))
+    steps.ok_or_else(|| Diagnostic::about_word("sequence.bad-steps", text))
 }
 
 fn parse_range(text: &str) -> Option<RangeInclusive<u64>> {
     // Dashes are accepted because a diagram itself writes a range with one.
     let separators = ["..=", "..", "–", "-"];
     let Some((first, last)) = separators.iter().find_map(|separator| text.split_once(separator)) else {
-        return number(text).map(|step| step..=step);
+        return parse_number(text).map(|step| step..=step);
     };
 
-    let first = if first.trim().is_empty() { 0 } else { number(first.trim())? };
-    let last = if last.trim().is_empty() { u64::MAX } else { number(last.trim())? };
+    let first = if first.trim().is_empty() { 0 } else { parse_number(first.trim())? };
+    let last = if last.trim().is_empty() { u64::MAX } else { parse_number(last.trim())? };
     Some(first..=last)
 }

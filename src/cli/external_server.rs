@@ -10,7 +10,7 @@
 use super::report::Failure;
 use crate::catalog::Setup;
 use crate::i18n::{MessageCatalog, argument_text};
-use crate::model::{Diagnostic, ErrorKind, NodeId, Program, ProgramError, UiText};
+use crate::model::{Diagnostic, ErrorKind, ExternalProgram, NodeId, ProgramError, UiText};
 use connection::Connection;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::collections::BTreeMap;
@@ -71,7 +71,7 @@ impl ServerPrograms {
         for text in commands {
             let (node, command) = split_command(text);
             if command.is_empty() {
-                return Err(Diagnostic::word("written.no-command", text));
+                return Err(Diagnostic::about_word("written.no-command", text));
             }
 
             let program = CachedServer::new(command);
@@ -90,7 +90,7 @@ impl ServerPrograms {
         let programs = ServerPrograms::new(commands)?;
         let nodes = setup.config.nodes;
         match programs.by_node.keys().find(|node| node.number() > nodes) {
-            Some(node) => Err(Diagnostic::plain("refusal.no-node").with("node", *node)),
+            Some(node) => Err(Diagnostic::from_key("refusal.no-node").with("node", *node)),
             None => Ok(Arc::new(programs)),
         }
     }
@@ -134,12 +134,12 @@ fn split_command(text: &str) -> (Option<NodeId>, &str) {
     (None, text.trim())
 }
 
-impl Program for ServerPrograms {
-    fn runs(&self, node: NodeId) -> bool {
+impl ExternalProgram for ServerPrograms {
+    fn runs_node(&self, node: NodeId) -> bool {
         self.program_of(node).is_some()
     }
 
-    fn answer(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText> {
+    fn run_step(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText> {
         // The response `null` leaves the step to synod's own node.
         let Some(program) = self.program_of(node) else { return Ok("null".into()) };
         let key = hash(request);
@@ -180,11 +180,11 @@ impl Program for ServerPrograms {
         }
     }
 
-    fn is_everybody(&self) -> bool {
+    fn runs_all_nodes(&self) -> bool {
         self.by_node.is_empty()
     }
 
-    fn failure(&self) -> Option<UiText> {
+    fn first_error(&self) -> Option<UiText> {
         if let Err(error) = self.finish_pipelines() {
             self.record_failure(&error);
         }
@@ -219,7 +219,7 @@ fn request_failure(error: UiText, catalog: &MessageCatalog) -> Failure {
     if ErrorKind::of(&error) == ErrorKind::Program(ProgramError::NotStarted) {
         return Diagnostic::new(error).into();
     }
-    let advice = catalog.fill("written.case", &error.values);
+    let advice = catalog.fill("written.case", &error.arguments);
     Failure { advice, ..Diagnostic::new(error).into() }
 }
 
@@ -241,8 +241,8 @@ fn replay_command_for(error: &UiText, commands: &[String]) -> Option<String> {
 }
 
 /// An error if the program gives no responses.
-pub fn check(program: Option<&Arc<dyn Program>>, catalog: &MessageCatalog) -> Result<(), Failure> {
-    match program.and_then(|program| program.failure()) {
+pub fn check(program: Option<&Arc<dyn ExternalProgram>>, catalog: &MessageCatalog) -> Result<(), Failure> {
+    match program.and_then(|program| program.first_error()) {
         Some(error) => Err(request_failure(error, catalog)),
         None => Ok(()),
     }

@@ -43,8 +43,8 @@ fn find_help(words: &[String], catalog: &'static MessageCatalog) -> Result<Vec<H
     }
 
     let valid_names = topics::names().chain(PAGES.iter().map(|page| page.name));
-    let error = Diagnostic::word("error.topic", &name).with("right", join(topics::names(), ", "));
-    Err(error.nearest(&name, valid_names))
+    let error = Diagnostic::about_word("error.topic", &name).with("right", join(topics::names(), ", "));
+    Err(error.suggest_nearest(&name, valid_names))
 }
 
 /// The command that these words name, such as `progress import`.

@@ -6,15 +6,15 @@ use super::report::{self, CommandResult, Failure};
 use super::{is_dumb, lab, learn_plain};
 use crate::catalog::{self, Setup};
 use crate::i18n::{Language, MessageCatalog};
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::groups;
 use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
-use crate::model::text::{join, number};
+use crate::model::text::{join, parse_number};
 use crate::model::{Diagnostic, UiText};
 use crate::progress::course;
 use crate::progress::record::Progress;
-use crate::session::Stop;
+use crate::session::CommandError;
 use crate::storage::files;
 use crate::storage::settings::Settings;
 use crate::tradeoffs;
@@ -41,7 +41,7 @@ impl LoadedLesson {
     /// Prepares to play the lesson from its first page.
     pub fn runner(&self, language: Language) -> Result<Runner, Failure> {
         Runner::new(self.lesson.clone(), language)
-            .map_err(|fault| located_failure(self.file.as_deref(), fault))
+            .map_err(|problem| located_failure(self.file.as_deref(), problem))
     }
 
     /// The index of the task with this id. If the task has moved to another built-in lesson, `self` becomes that one.
@@ -50,7 +50,7 @@ impl LoadedLesson {
         self.lesson = lesson;
 
         let valid_ids = self.lesson.tasks.iter().map(|task| task.id.get_ref().as_str());
-        task.ok_or_else(|| Diagnostic::unknown("learn.no-task", id, valid_ids))
+        task.ok_or_else(|| Diagnostic::unknown_word("learn.no-task", id, valid_ids))
     }
 }
 
@@ -65,13 +65,13 @@ pub fn learn(
     let name = arguments.lesson.as_deref().filter(|name| !is_path(name));
     if let Some(question) = name.and_then(tradeoffs::question) {
         if arguments.task.is_some() || arguments.watch {
-            return Err(Diagnostic::word("tradeoffs.no-tasks", &question.id).into());
+            return Err(Diagnostic::about_word("tradeoffs.no-tasks", &question.id).into());
         }
         if arguments.plain || is_dumb() {
             return super::tradeoffs::print(question, catalog);
         }
         if !lab::has_terminal() {
-            return Err(Diagnostic::plain("error.lesson-terminal").into());
+            return Err(Diagnostic::from_key("error.lesson-terminal").into());
         }
         let mut state = lab::initial_state(global, settings, catalog)?;
         crate::tui::tradeoffs::update::open(&mut state, question);
@@ -94,15 +94,15 @@ pub fn learn(
 
     let LoadedLesson { lesson, file } = loaded;
     if arguments.watch && file.is_none() {
-        return Err(Diagnostic::word("learn.watch-file", lesson.id.get_ref()).into());
+        return Err(Diagnostic::about_word("learn.watch-file", lesson.id.get_ref()).into());
     }
     if !lab::has_terminal() {
-        return Err(Diagnostic::plain("error.lesson-terminal").into());
+        return Err(Diagnostic::from_key("error.lesson-terminal").into());
     }
 
     let mut state = lab::initial_state(global, settings, catalog)?;
     lesson::update::open(&mut state, lesson, task)
-        .map_err(|fault| located_failure(file.as_deref(), fault))?;
+        .map_err(|problem| located_failure(file.as_deref(), problem))?;
     if arguments.watch
         && let Some(file) = &file
     {
@@ -144,7 +144,7 @@ fn is_path(name: &str) -> bool {
 /// The built-in lesson with which the learner continues.
 fn next_lesson(settings: &Settings) -> Result<LoadedLesson, Failure> {
     let (progress, _warning) = Progress::read_from(settings.folder());
-    let card = progress.next().or(library().first()).ok_or_else(|| Diagnostic::plain("lesson.empty"))?;
+    let card = progress.next().or(library().first()).ok_or_else(|| Diagnostic::from_key("lesson.empty"))?;
     Ok(LoadedLesson { lesson: card.lesson(), file: None })
 }
 
@@ -169,17 +169,17 @@ fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure>
 
 /// Lists the lessons that a search finds, unless the unknown ID is only misspelled.
 fn with_matches(error: Diagnostic, query: &str) -> Diagnostic {
-    let nearest_lesson = error.nearest.clone();
+    let nearest_lesson = error.suggestion.clone();
     let questions = tradeoffs::questions().iter().map(|question| question.id.as_str());
-    let error = error.nearest(query, nearest_lesson.as_deref().into_iter().chain(questions));
+    let error = error.suggest_nearest(query, nearest_lesson.as_deref().into_iter().chain(questions));
 
     let found = library::find(query, Language::En);
-    if error.nearest.is_some() || found.is_empty() || number(query).is_some() {
+    if error.suggestion.is_some() || found.is_empty() || parse_number(query).is_some() {
         return error;
     }
 
     let ids = found.iter().take(MAX_MATCHES).map(|card| card.id.as_str());
-    Diagnostic::word("usage.lesson-matches", query).with("right", join(ids, ", "))
+    Diagnostic::about_word("usage.lesson-matches", query).with("right", join(ids, ", "))
 }
 
 /// Opens a folder of lessons as a chapter, and returns its first unfinished lesson.
@@ -189,7 +189,7 @@ fn open_chapter(folder: &Path, settings: &Settings) -> Result<LoadedLesson, Fail
     for file in &files {
         lessons.push(load_lesson(file)?.lesson);
     }
-    library::open_chapter(files.iter().cloned().zip(lessons.iter().cloned()));
+    library::register_chapter(files.iter().cloned().zip(lessons.iter().cloned()));
 
     let (progress, _warning) = Progress::read_from(settings.folder());
     let next = lessons.iter().position(|lesson| !is_finished(lesson, &progress)).unwrap_or(0);
@@ -207,16 +207,16 @@ pub(super) fn load_lesson(name: &str) -> Result<LoadedLesson, Failure> {
     }
 
     let bytes = files::read(name)?;
-    let lesson = Lesson::read(&bytes).map_err(|faults| match faults.into_iter().next() {
-        Some(fault) => located_failure(Some(name), fault),
-        None => Diagnostic::plain("lesson.empty").into(),
+    let lesson = Lesson::parse(&bytes).map_err(|problems| match problems.into_iter().next() {
+        Some(problem) => located_failure(Some(name), problem),
+        None => Diagnostic::from_key("lesson.empty").into(),
     })?;
     Ok(LoadedLesson { lesson: Arc::new(lesson), file: Some(name.into()) })
 }
 
 /// The error for a fault in a lesson, with its line.
-fn located_failure(file: Option<&str>, fault: Fault) -> Failure {
-    Failure::at(file.unwrap_or("lesson"), fault.line, Stop::Trouble(fault.trouble))
+fn located_failure(file: Option<&str>, problem: LessonProblem) -> Failure {
+    Failure::at(file.unwrap_or("lesson"), problem.line, CommandError::Invalid(problem.diagnostic))
 }
 
 /// Writes a small valid lesson as a template. Existing files are not overwritten.

@@ -5,7 +5,7 @@
 //! answers and the learner's commands.
 //!
 //! The `Runner` plays the lesson, which consists of *tasks*. The pages of a task are its text or question, its
-//! animations (`Page::Film`), the learner's *turn* to type commands, and the answer. A task may quote an *article*, the
+//! animations (`Page::Animation`), the learner's *turn* to type commands, and the answer. A task may quote an *article*, the
 //! pseudocode of the protocol, and then shows which of its lines have run.
 
 use super::report::{CommandResult, Failure, Output};
@@ -13,12 +13,12 @@ use super::script::LineReader;
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::{Block, plain};
 use crate::lesson::{Page, Runner, runner::ParagraphKind};
-use crate::model::lookalike::fold;
-use crate::model::text::{join, number};
+use crate::model::lookalike::fold_to_ascii;
+use crate::model::text::{join, parse_number};
 use crate::model::{Event, Facts, UiText};
 use crate::progress::store::ProgressStore;
-use crate::session::{Stop, describe};
-use crate::sim::script::resolve::line_of;
+use crate::session::{CommandError, describe};
+use crate::sim::script::resolve::command_of;
 use std::sync::Arc;
 
 mod ending;
@@ -112,7 +112,7 @@ impl PlainLesson {
     fn print_title(&mut self) {
         self.out.line(self.runner.title());
         // The objective would give away a secret bug.
-        if !self.runner.lesson().setup.config.secret {
+        if !self.runner.lesson().setup.config.hides_bugs {
             self.out.line(self.runner.objective());
         }
     }
@@ -137,9 +137,9 @@ impl PlainLesson {
             let flow = match position.page {
                 Page::End => return self.end_lesson(),
                 Page::Text if !self.runner.options().is_empty() => self.ask_question()?,
-                Page::Turn if self.runner.is_mission() => self.play_mission()?,
-                Page::Turn => self.play_turn()?,
-                Page::Text | Page::Film(_) | Page::Answer | Page::Exam => self.wait_for_enter()?,
+                Page::Exercise if self.runner.is_mission() => self.play_mission()?,
+                Page::Exercise => self.play_turn()?,
+                Page::Text | Page::Animation(_) | Page::Answer | Page::Exam => self.wait_for_enter()?,
             };
             if flow == Flow::Stop {
                 break;
@@ -161,14 +161,16 @@ impl PlainLesson {
 
         self.print_message(&UiText::plain("learn.offer-exam"));
         let Some(line) = self.read_input()? else { return Ok(Flow::Stop) };
-        if !["e", "exam"].contains(&fold(&line).trim()) {
+        if !["e", "exam"].contains(&fold_to_ascii(&line).trim()) {
             self.runner.leave_out_exam();
         }
         Ok(Flow::NextPage)
     }
 
     fn save_progress(&mut self) {
-        if let Some(warning) = self.store.keep(&self.runner.lesson().record_name(), self.runner.record()) {
+        if let Some(warning) =
+            self.store.save_lesson(&self.runner.lesson().record_name(), self.runner.record())
+        {
             self.print_message(&warning);
         }
     }
@@ -176,12 +178,12 @@ impl PlainLesson {
     /// Prints what is new on a page. A quoted article comes before a text, but after an animation.
     fn print_page(&mut self, page: Page) {
         // The text may cite the results of searches, so they are run first.
-        self.runner.prove(WAIT_FOR_RESULT);
+        self.runner.start_searches(WAIT_FOR_RESULT);
         if let Some(notice) = self.runner.continuation_notice() {
             self.print_message(&notice);
         }
 
-        if matches!(page, Page::Film(_)) {
+        if matches!(page, Page::Animation(_)) {
             self.print_new_paragraphs(page);
             if let Some(before) = self.runner.facts_before() {
                 self.print_changes(&before);
@@ -206,14 +208,17 @@ impl PlainLesson {
         // The last page repeats the exam question above its answer.
         let repeated = usize::from(page == Page::End);
         for paragraph in self.runner.text().into_iter().skip(repeated) {
-            let is_new = match paragraph.part {
-                ParagraphKind::Text => !matches!(page, Page::Film(_)),
+            let is_new = match paragraph.kind {
+                ParagraphKind::Text => !matches!(page, Page::Animation(_)),
                 // The learner's answer first appears with the first animation of the task.
-                ParagraphKind::Answered => page == Page::Film(0),
+                ParagraphKind::Answered => page == Page::Animation(0),
                 // An animation repeats the captions of those before it.
-                ParagraphKind::Said { newest } => newest,
+                ParagraphKind::BeatExplanation { newest } => newest,
                 // The explanation of a wrong answer, the conclusion, the result of a search, and a hint.
-                ParagraphKind::Why | ParagraphKind::So | ParagraphKind::Proved | ParagraphKind::Hint => true,
+                ParagraphKind::Why
+                | ParagraphKind::Conclusion
+                | ParagraphKind::Proved
+                | ParagraphKind::Hint => true,
             };
             if is_new {
                 self.print_blocks(&paragraph.blocks);
@@ -296,7 +301,7 @@ impl PlainLesson {
 
     /// Lets the learner type commands until the task is solved or its solution is shown.
     fn play_turn(&mut self) -> Result<Flow, Failure> {
-        for (aim, _) in self.runner.aims() {
+        for (aim, _) in self.runner.conditions() {
             self.out.line(format_args!("- {}", plain(&aim).join(" ")));
         }
         self.print_event_count();
@@ -304,7 +309,7 @@ impl PlainLesson {
 
         while self.is_task_open() {
             let Some(line) = self.read_input()? else { return Ok(Flow::Stop) };
-            match fold(&line).trim() {
+            match fold_to_ascii(&line).trim() {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
                 "back" => self.go_back(Runner::undo),
@@ -357,13 +362,13 @@ impl PlainLesson {
         }
 
         let page = self.runner.position().page;
-        let has_turned_page = page != Page::Turn;
+        let has_turned_page = page != Page::Exercise;
         if has_turned_page {
             self.print_page(page);
             return Hint::ShowsSolution;
         }
 
-        if let Some(hint) = self.runner.text().iter().find(|paragraph| paragraph.part == ParagraphKind::Hint)
+        if let Some(hint) = self.runner.text().iter().find(|paragraph| paragraph.kind == ParagraphKind::Hint)
         {
             self.print_blocks(&hint.blocks);
         }
@@ -371,7 +376,7 @@ impl PlainLesson {
     }
 
     /// Runs the learner's command, and prints its effects and whether it solved the task.
-    fn report_moves(&mut self, command: impl FnOnce(&mut Runner) -> Result<(), Stop>) {
+    fn report_moves(&mut self, command: impl FnOnce(&mut Runner) -> Result<(), CommandError>) {
         let before = self.runner.facts();
         let text = match command(&mut self.runner) {
             Ok(()) => {
@@ -381,7 +386,7 @@ impl PlainLesson {
                 self.print_article();
                 self.assess_outcome()
             }
-            Err(stop) => describe::stop(&stop, self.catalog),
+            Err(stop) => describe::command_error(&stop, self.catalog),
         };
         self.out.line(text);
 
@@ -392,20 +397,20 @@ impl PlainLesson {
 
     /// Says how many events the learner has used, in a task that counts them.
     fn print_event_count(&mut self) {
-        if let Some(event_count) = self.runner.counted() {
+        if let Some(event_count) = self.runner.event_score() {
             self.print_message(&event_count);
         }
     }
 
     /// Whether it is the learner's turn, and the goal is not reached yet.
     fn is_task_open(&self) -> bool {
-        self.runner.turn().is_some_and(|turn| turn.attempt.reached.is_none())
+        self.runner.learner_run().is_some_and(|turn| turn.attempt.reached.is_none())
     }
 
     /// Assesses the learner's moves, and says whether the task is solved, lost or still open.
     fn assess_outcome(&mut self) -> String {
         self.runner.assess_moves(WAIT_FOR_RESULT);
-        let text = if let Some(events) = self.runner.turn().and_then(|turn| turn.attempt.reached) {
+        let text = if let Some(events) = self.runner.learner_run().and_then(|turn| turn.attempt.reached) {
             UiText::plain("learn.act-done").with("count", events)
         } else if let Some(moves) = self.runner.lost_moves() {
             let key = if self.runner.may_play_on() { "way.notice-open-plain" } else { "way.notice-plain" };
@@ -418,13 +423,13 @@ impl PlainLesson {
 
     /// Lists the commands that are possible now.
     fn print_possible_commands(&mut self) {
-        let Some(turn) = self.runner.turn() else { return };
-        let cluster = turn.run.present();
+        let Some(turn) = self.runner.learner_run() else { return };
+        let cluster = turn.run.cluster();
 
         let mut lines = Vec::new();
-        for event in cluster.enabled() {
-            if matches!(event, Event::Deliver(_) | Event::Fire(..) | Event::Crash(_) | Event::Restart(_)) {
-                lines.push(line_of(&event, cluster));
+        for event in cluster.enabled_events() {
+            if matches!(event, Event::Deliver(_) | Event::Timeout(..) | Event::Crash(_) | Event::Restart(_)) {
+                lines.push(command_of(&event, cluster));
             }
         }
         let task = self.runner.position().task;
@@ -462,7 +467,7 @@ impl PlainLesson {
             );
             return Ok(None);
         };
-        let wants_to_quit = ["quit", "q"].contains(&fold(&line).trim());
+        let wants_to_quit = ["quit", "q"].contains(&fold_to_ascii(&line).trim());
         Ok(if wants_to_quit { None } else { Some(line) })
     }
 
@@ -477,6 +482,6 @@ impl PlainLesson {
 
 /// The index of the answer that a line such as `2` or `2.` chooses. The learner counts from 1.
 fn parse_choice(line: &str) -> Option<usize> {
-    let typed_number = number(fold(line).trim().trim_end_matches('.'))?;
+    let typed_number = parse_number(fold_to_ascii(line).trim().trim_end_matches('.'))?;
     Some(typed_number.checked_sub(1)? as usize)
 }

@@ -17,7 +17,7 @@ use crate::lesson::library::LessonCard;
 use crate::lesson::tracks::{self, TrackStep};
 use crate::lesson::{index, library};
 use crate::model::text::join;
-use crate::model::{BugEffect, FactName, InjectedBug, Profile, UiText};
+use crate::model::{BugEffect, FactSignature, InjectedBug, Profile, UiText};
 use crate::progress::record::Progress;
 use crate::progress::status::LessonStatus;
 use crate::storage::settings::Settings;
@@ -59,16 +59,16 @@ pub fn rules(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
         listing.line(catalog::shown_name(profile.name));
         for rule in profile.rules {
             let about = catalog.get(&format!("rule.{}.{}.about", profile.name, rule.name)).to_string();
-            listing.line(format!("  {:<22} {about} [{}]", rule.name, rule.cite));
+            listing.line(format!("  {:<22} {about} [{}]", rule.name, rule.citation));
 
-            let injectable_bugs = rule.breakages;
+            let injectable_bugs = rule.bugs;
             let mut bugs = Vec::new();
             for bug in injectable_bugs {
                 let bug_json = add_bug(&mut listing, bug, profile, catalog);
                 bugs.push(bug_json);
             }
             listing.items.push(json!({
-                "protocol": profile.name, "name": rule.name, "about": about, "cite": rule.cite, "breakages": bugs,
+                "protocol": profile.name, "name": rule.name, "about": about, "cite": rule.citation, "breakages": bugs,
             }));
         }
     }
@@ -87,7 +87,7 @@ fn add_bug(
     listing.line(format!("    --bug {:<18} {about}", bug.name));
 
     // Some kinds of messages exist only with this bug.
-    let kinds: Vec<&str> = bug.kinds.iter().map(|kind| kind.line).collect();
+    let kinds: Vec<&str> = bug.sends.iter().map(|kind| kind.script_name).collect();
     for &kind in &kinds {
         listing.line(format!("      {}", catalog.fill("word.only-with", &[("kind", kind.into())])));
     }
@@ -111,20 +111,20 @@ fn add_counterexamples(
 ) -> Vec<Value> {
     let mut shortest = Vec::new();
     for example in profile.counterexamples_of(bug) {
-        let command = example.command(profile.name);
-        let (key, guarantee) = match example.damage {
-            BugEffect::Guarantee(id) => ("shortest.breaks", Some(id)),
+        let command = example.search_command(profile.name);
+        let (key, guarantee) = match example.effect {
+            BugEffect::Violates(id) => ("shortest.breaks", Some(id)),
             BugEffect::DeadEnd(_) => ("shortest.dead-end", None),
         };
         let name = guarantee.map_or(String::new(), |id| catalog.get(&format!("guarantee.{id}.name")).into());
         let sentence = UiText::plain(key)
-            .with("count", u64::from(example.events))
+            .with("count", u64::from(example.step_count))
             .with("guarantee", name)
             .with("command", shown_command(&command));
 
         listing.line(format!("      {}", catalog.format(&sentence)));
         shortest.push(json!({
-            "guarantee": guarantee, "until": example.until(), "events": example.events, "command": command,
+            "guarantee": guarantee, "until": example.goal_expression(), "events": example.step_count, "command": command,
         }));
     }
     shortest
@@ -178,7 +178,7 @@ pub fn facts(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
 
     let mut listing = Listing::default();
     for profile in profiles(arguments)? {
-        let scopes: [(&str, Vec<FactName>); 3] = [
+        let scopes: [(&str, Vec<FactSignature>); 3] = [
             ("cluster", fact_table::cluster(profile).collect()),
             ("node", fact_table::node(profile).collect()),
             ("message", fact_table::message(profile).collect()),
@@ -187,13 +187,13 @@ pub fn facts(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
             listing.line(format!("{} {scope}", catalog::shown_name(profile.name)));
             for fact in facts {
                 let name = fact_heading(scope, fact.name);
-                let type_name = translate_type(fact.kind, catalog);
+                let type_name = translate_type(fact.fact_type, catalog);
                 let padding = " ".repeat(TYPE_COLUMNS.saturating_sub(width(&type_name)));
                 let meaning = catalog.get(&format!("fact.{scope}.{}", fact.name)).to_string();
 
                 listing.line(format!("  {name:<27} {type_name}{padding} {meaning}"));
                 listing.items.push(json!({
-                    "protocol": profile.name, "of": scope, "name": fact.name, "type": fact.kind, "meaning": meaning,
+                    "protocol": profile.name, "of": scope, "name": fact.name, "type": fact.fact_type, "meaning": meaning,
                 }));
             }
         }

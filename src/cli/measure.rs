@@ -12,7 +12,7 @@ use crate::diagram::chart;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::measure::{Measurement, Plan, StoppedVariant, Values};
-use crate::model::{Diagnostic, Distribution, NOTHING, UiText, text::number};
+use crate::model::{ABSENT_TEXT, Diagnostic, Distribution, UiText, text::parse_number};
 use crate::search;
 use crate::tui::theme::{ASCII, Glyphs, UNICODE};
 use serde_json::{Map, Value, json};
@@ -64,7 +64,7 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
 
     let Some(stop) = measurement.first_stop else { return Ok(status) };
     let counts = UiText::plain("measure.unfinished").with("count", measurement.unfinished.len());
-    report::notice(&counts.with("runs", plan.all()), catalog);
+    report::notice(&counts.with("runs", plan.total_runs()), catalog);
     Err(report_stop(stop, &reader.name, &line_numbers, catalog))
 }
 
@@ -83,14 +83,14 @@ fn report_stop(
     }
 
     match stopped.line.and_then(|index| line_numbers.get(index)) {
-        Some(&line) => Failure::at(file, line, stopped.why),
-        None => Failure { location: None, stop: stopped.why, advice: String::new() },
+        Some(&line) => Failure::at(file, line, stopped.cause),
+        None => Failure { location: None, error: stopped.cause, advice: String::new() },
     }
 }
 
 /// The seed of the first run of each variant. The following runs count up from it.
 fn first_seed(plan: &Plan) -> u64 {
-    let first_variant = &plan.choices[0];
+    let first_variant = &plan.variants[0];
     first_variant.setup.config.seed
 }
 
@@ -109,8 +109,8 @@ fn distributions(plan: &Plan, measurement: &Measurement) -> Vec<Distribution> {
 }
 
 fn parse_runs(text: &str) -> Result<usize, Diagnostic> {
-    let runs = number(text).and_then(|runs| usize::try_from(runs).ok());
-    runs.ok_or_else(|| Diagnostic::plain("measure.runs-word").with("word", text.to_string()))
+    let runs = parse_number(text).and_then(|runs| usize::try_from(runs).ok());
+    runs.ok_or_else(|| Diagnostic::from_key("measure.runs-word").with("word", text.to_string()))
 }
 
 /// Plays all runs. Shows the progress on a terminal if it takes long.
@@ -121,7 +121,7 @@ fn play_with_progress(
     glyphs: &Glyphs,
 ) -> Result<Measurement, StoppedVariant> {
     let Glyphs { full, empty, .. } = glyphs;
-    let total_runs = plan.all();
+    let total_runs = plan.total_runs();
     let finished_runs = AtomicUsize::new(0);
     let mut progress_line = ProgressLine::begin();
     std::thread::scope(|scope| {
@@ -208,7 +208,7 @@ fn table_line(cells: &[String], widths: &[usize], bar: &str) -> String {
 
 /// The minimum, the median, the 99th percentile and the maximum. They mean nothing for booleans.
 fn statistics(distribution: &Distribution) -> Option<[f64; 4]> {
-    if distribution.is_flag { None } else { distribution.ranks }
+    if distribution.is_flag { None } else { distribution.quantiles }
 }
 
 /// The name of a variant, its number of values, and its statistics.
@@ -217,7 +217,7 @@ fn cells(distribution: &Distribution) -> Vec<String> {
     match statistics(distribution) {
         Some(ranks) => cells.extend(ranks.map(chart::number)),
         None if distribution.is_flag => cells.push(percentage(distribution)),
-        None => cells.extend([NOTHING; 4].map(String::from)),
+        None => cells.extend([ABSENT_TEXT; 4].map(String::from)),
     }
     cells
 }
@@ -225,7 +225,7 @@ fn cells(distribution: &Distribution) -> Vec<String> {
 /// The share of the runs in which a flag is true. Only none or all of them are shown as 0% or 100%.
 fn percentage(distribution: &Distribution) -> String {
     if distribution.runs == 0 {
-        return NOTHING.into();
+        return ABSENT_TEXT.into();
     }
 
     let exact = 100.0 * distribution.count as f64 / distribution.runs as f64;
@@ -254,10 +254,14 @@ fn json_result(position: usize, Measurement { values, unfinished, .. }: &Measure
 fn json(plan: &Plan, measurement: &Measurement, expression: &str) -> String {
     let mut variants = Vec::new();
     for (index, (variant, distribution)) in
-        plan.choices.iter().zip(distributions(plan, measurement)).enumerate()
+        plan.variants.iter().zip(distributions(plan, measurement)).enumerate()
     {
-        let settings: Map<String, Value> =
-            plan.varied.iter().zip(&variant.set).map(|(name, value)| (name.clone(), json!(value))).collect();
+        let settings: Map<String, Value> = plan
+            .varied
+            .iter()
+            .zip(&variant.values)
+            .map(|(name, value)| (name.clone(), json!(value)))
+            .collect();
         let [least, median, p99, most] = match statistics(&distribution) {
             Some(ranks) => ranks.map(|rank| json_value(Some(rank), &measurement.values)),
             None => [const { Value::Null }; 4],
@@ -278,8 +282,8 @@ fn json(plan: &Plan, measurement: &Measurement, expression: &str) -> String {
 /// One row per run.
 fn csv(plan: &Plan, measurement: &Measurement) -> String {
     let mut text = plan.varied.iter().map(|name| format!("{name},")).collect::<String>() + "seed,value\n";
-    for (index, variant) in plan.choices.iter().enumerate() {
-        let settings: String = variant.set.iter().map(|value| format!("{value},")).collect();
+    for (index, variant) in plan.variants.iter().enumerate() {
+        let settings: String = variant.values.iter().map(|value| format!("{value},")).collect();
         for (seed_offset, position) in runs_of(index, plan).enumerate() {
             let seed = variant.setup.config.seed.wrapping_add(seed_offset as u64);
             let value = json_result(position, measurement);

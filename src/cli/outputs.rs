@@ -37,7 +37,7 @@ impl Work {
     }
 
     fn refusal(self) -> Diagnostic {
-        Diagnostic::plain(match self {
+        Diagnostic::from_key(match self {
             Work::Script => "error.overwrites-script",
             Work::Lesson => "error.overwrites-lesson",
             Work::Source => "error.overwrites-source",

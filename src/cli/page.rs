@@ -12,7 +12,7 @@ use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::groups;
 use crate::lesson::library;
-use crate::model::text::{escape_markup, plain};
+use crate::model::text::{escape_controls, escape_markup};
 use crate::model::{Diagnostic, UiText};
 use crate::session::incidents;
 use crate::tui::svg::{FONTS, SIZE as FONT_SIZE};
@@ -171,5 +171,5 @@ pub fn render(template: &str, values: Value) -> String {
 
 /// Escapes text for a quoted string in a `<style>` element, which a `<` could close.
 fn css_string(text: &str) -> String {
-    plain(text).replace('\\', r"\5c ").replace('"', r"\22 ").replace('<', r"\3c ")
+    escape_controls(text).replace('\\', r"\5c ").replace('"', r"\22 ").replace('<', r"\3c ")
 }

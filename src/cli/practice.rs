@@ -97,7 +97,7 @@ pub fn practice(
 
 fn random_seed() -> Result<u64, Diagnostic> {
     getrandom::u64()
-        .map_err(|error| Diagnostic::plain("practice.sheet.no-seed").with("why", error.to_string()))
+        .map_err(|error| Diagnostic::from_key("practice.sheet.no-seed").with("why", error.to_string()))
 }
 
 /// Prints each question as one line of JSON.
@@ -150,14 +150,14 @@ fn unknown_topic(topic: &str) -> Diagnostic {
     topics.dedup();
     topics.extend([COURSE, CLUSTERS]);
     topics.extend(all_rules(ALL_PROTOCOLS).map(|rule| rule.name));
-    Diagnostic::unknown("practice.trouble.rule", topic, topics)
+    Diagnostic::unknown_word("practice.trouble.rule", topic, topics)
 }
 
 /// A question with its answers and its solution, for other programs.
 fn as_json(question: &Question, catalog: &MessageCatalog) -> Value {
     let mut answers = Vec::new();
     for (index, answer) in question.answers().enumerate() {
-        answers.push(json!({"says": catalog.format(&answer), "right": index == question.right()}));
+        answers.push(json!({"says": catalog.format(&answer), "right": index == question.correct_index()}));
     }
 
     let givens = question.givens();
@@ -177,7 +177,7 @@ fn as_json(question: &Question, catalog: &MessageCatalog) -> Value {
         "from": case.and_then(|case| case.message()).map(|message| message.from().name()),
         "says": question.message_text().map(|message| catalog.format(&message)),
         "heard": facts,
-        "asks": catalog.format(&question.asks()),
+        "asks": catalog.format(&question.question_text()),
         "answers": answers,
         "why": question.why(catalog),
         "trace": case.map(|case| case.trace()),

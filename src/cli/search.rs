@@ -5,8 +5,8 @@ use super::external_server::{self, HandledSignals};
 use super::report::{self, CommandResult, Failure, INTERRUPTED, ProgressLine};
 use super::script;
 use crate::i18n::MessageCatalog;
-use crate::model::{Diagnostic, text::number};
-use crate::search::{self, Report, Search, SearchRequest, Verdict};
+use crate::model::{Diagnostic, text::parse_number};
+use crate::search::{self, DeadEndVerdict, Search, SearchReport, SearchRequest};
 use crate::session::complete::ANY_VIOLATION;
 use crate::sim::Simulation;
 use clap::ArgMatches;
@@ -32,9 +32,9 @@ pub fn search(
         script::play_silently(arguments.protocol.as_deref(), &arguments.cluster, arguments.from.as_deref())?;
     report::notices(&notice, catalog);
 
-    let request = request(arguments, matches, session.present())?;
+    let request = request(arguments, matches, session.cluster())?;
     let time_limit = option_value(matches, SECONDS).map(parse_seconds).transpose()?;
-    let mut search = Search::begin(session.present(), &request, search::processors())?;
+    let mut search = Search::begin(session.cluster(), &request, search::processors())?;
     let start = Instant::now();
     let Some(result) = run(&mut search, time_limit, catalog)? else { return Ok(ExitCode::from(INTERRUPTED)) };
     external_server::check(session.setup().program.as_ref(), catalog)?;
@@ -45,12 +45,12 @@ pub fn search(
     }
 
     // Any other verdict means that no run was found.
-    let Verdict::Alive(events) = &result.verdict else {
+    let DeadEndVerdict::Alive(events) = &result.verdict else {
         report::print(summary)?;
         return Ok(ExitCode::FAILURE);
     };
     for event in events {
-        let replayed = session.act(event, &mut |_| {});
+        let replayed = session.apply(event, &mut |_| {});
         assert!(replayed.is_ok(), "a run that was found can be replayed: {replayed:?}");
     }
     report::print(session.script() + &summary)
@@ -70,7 +70,7 @@ fn request(
     };
 
     let mut given_bounds = Vec::new();
-    for name in search::parse::every() {
+    for name in search::parse::all_option_names() {
         if let Some(value) = option_value(matches, name) {
             given_bounds.push((name, value));
         }
@@ -80,16 +80,16 @@ fn request(
     if let Some(condition) = &until
         && given_bounds.is_empty()
     {
-        let tries = search::tries(from, condition);
-        return Ok(SearchRequest { until, tries });
+        let bounds_to_try = search::bounds_to_try(from, condition);
+        return Ok(SearchRequest { goal: until, bounds_to_try });
     }
 
     let mut bounds =
         if until.is_some() { search::default_bounds_from(from) } else { search::dead_end_bounds_from(from) };
     for (name, value) in given_bounds {
-        search::put(&mut bounds, name, value, from.profile(), from.config().nodes)?;
+        search::set_option(&mut bounds, name, value, from.profile(), from.config().nodes)?;
     }
-    Ok(SearchRequest { until, tries: vec![bounds] })
+    Ok(SearchRequest { goal: until, bounds_to_try: vec![bounds] })
 }
 
 /// The value of an option of `synod search`. The bounds come from a table, so the arguments have no field for them.
@@ -99,8 +99,8 @@ fn option_value<'a>(matches: &'a ArgMatches, name: &str) -> Option<&'a str> {
 }
 
 fn parse_seconds(word: &str) -> Result<Duration, Failure> {
-    let seconds = number(word).filter(|seconds| (1..=u64::from(u32::MAX)).contains(seconds));
-    seconds.map(Duration::from_secs).ok_or_else(|| Diagnostic::word("error.seconds", word).into())
+    let seconds = parse_number(word).filter(|seconds| (1..=u64::from(u32::MAX)).contains(seconds));
+    seconds.map(Duration::from_secs).ok_or_else(|| Diagnostic::about_word("error.seconds", word).into())
 }
 
 /// Searches until the end, the time limit or ctrl-c, and shows the progress. Returns `None` after ctrl-c.
@@ -108,7 +108,7 @@ fn run(
     search: &mut Search,
     time_limit: Option<Duration>,
     catalog: &'static MessageCatalog,
-) -> Result<Option<Report>, Failure> {
+) -> Result<Option<SearchReport>, Failure> {
     let stop = Arc::new(AtomicBool::new(false));
     search.stop_on(stop.clone());
 

@@ -4,7 +4,7 @@ use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::UiText;
-use crate::tradeoffs::{Fault, Figure, Question, Record, seconds};
+use crate::tradeoffs::{Fault, Figure, FinishedRun, Question, seconds};
 
 pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandResult {
     let language = catalog.language;
@@ -41,7 +41,7 @@ pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandRes
     report::print(lines.join("\n") + "\n")
 }
 
-fn figure_lines(shown: &[Figure], record: &Record, catalog: &MessageCatalog) -> Vec<String> {
+fn figure_lines(shown: &[Figure], record: &FinishedRun, catalog: &MessageCatalog) -> Vec<String> {
     let figures = &record.figures;
     let mut rows: Vec<(String, String)> =
         shown.iter().map(|figure| (figure.label(figures, catalog), figure.value(figures))).collect();

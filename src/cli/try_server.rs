@@ -45,9 +45,9 @@ pub fn run(
     let name = arguments.protocol.as_deref().unwrap_or_else(|| protocol_in(&arguments.command));
     let profile = catalog::protocol(name)?.profile;
     let suite = levels::of(profile.name)
-        .ok_or_else(|| Diagnostic::unknown("written.protocol", name, testable_protocols()))?;
+        .ok_or_else(|| Diagnostic::unknown_word("written.protocol", name, testable_protocols()))?;
     if arguments.command.trim().is_empty() {
-        return Err(Diagnostic::word("written.no-command", "synod try").into());
+        return Err(Diagnostic::about_word("written.no-command", "synod try").into());
     }
 
     let mut grader = Grader { arguments, suite, cases: Vec::new(), ascii: global.ascii, catalog };

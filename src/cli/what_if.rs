@@ -8,7 +8,7 @@ use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::session::{Session, what_if};
 use crate::storage::files::AtomicFile;
-use crate::what_if::{Budget, Report, WhatIf, has_retries};
+use crate::what_if::{Budget, WhatIf, WhatIfReport, has_retries};
 use signal_hook::consts::SIGINT;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -44,14 +44,14 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
         // Ctrl-c also stops the server, which is not its fault.
         report.error = None;
     } else if report.error.is_none() {
-        report.error = setup.program.as_ref().and_then(|program| program.failure());
+        report.error = setup.program.as_ref().and_then(|program| program.first_error());
     }
     let error = server_error(&report, setup, &arguments.cluster.servers, catalog);
 
     if let Some(file) = file
         && let Some(finding) = report.finding()
     {
-        replace_file(file, Session::of_finding(finding)?.script())?;
+        replace_file(file, Session::of_failing_run(finding)?.script())?;
     }
 
     // After an error, JSON is printed only if it has a failure to report.
@@ -85,7 +85,7 @@ fn search(
     interrupted: &AtomicBool,
     mut printer: Option<&mut Printer<'_>>,
     catalog: &MessageCatalog,
-) -> Result<Report, Failure> {
+) -> Result<WhatIfReport, Failure> {
     // Unless `--nodes` is given, the search chooses the sizes of its clusters.
     let has_fixed_size = arguments.cluster.nodes.is_some();
     let budget = Budget {
@@ -116,14 +116,15 @@ fn search(
         }
         if progress_line.is_visible() {
             progress_line.suggest_release(catalog);
-            progress_line.update(&catalog.fill("what-if.searching", &what_if::counts(&report.safety)));
+            progress_line
+                .update(&catalog.fill("what-if.searching", &what_if::count_arguments(&report.safety)));
         }
     }
 }
 
 /// The error for a server that gave no response or an invalid one.
 fn server_error(
-    report: &Report,
+    report: &WhatIfReport,
     setup: &Setup,
     commands: &[String],
     catalog: &MessageCatalog,

@@ -29,10 +29,10 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
 
     let Some(template) = embedded_text(&TEMPLATES, &file) else {
         let supported = catalog::names().filter(|name| TEMPLATES.contains(language.file(name)));
-        return Err(Diagnostic::unknown("write.protocol", protocol, supported).into());
+        return Err(Diagnostic::unknown_word("write.protocol", protocol, supported).into());
     };
     if Path::new(&file).symlink_metadata().is_ok() {
-        return Err(Diagnostic::word("write.there", &file).with("command", command).into());
+        return Err(Diagnostic::about_word("write.there", &file).with("command", command).into());
     }
 
     let mut text = match embedded_text(&SOLUTIONS, &file) {
@@ -56,7 +56,7 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
 fn find_language(name: &str) -> Result<&'static ProgramLanguage, Diagnostic> {
     let names = LANGUAGES.iter().map(|language| language.name);
     let language = LANGUAGES.iter().find(|language| language.name == name);
-    language.ok_or_else(|| Diagnostic::unknown("write.language", name, names))
+    language.ok_or_else(|| Diagnostic::unknown_word("write.language", name, names))
 }
 
 fn embedded_text(folder: &'static Dir<'static>, file: &str) -> Option<&'static str> {

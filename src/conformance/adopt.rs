@@ -10,10 +10,10 @@
 
 use super::compare::{self, Case};
 use super::spec::Breach;
-use super::{Fields, LogExtent, NO_SERIAL, Recorded, RecordedState, Recording, missing_lines, senders};
-use crate::model::rule::SUSPECTED;
+use super::{Fields, LogExtent, NO_SERIAL, RecordedState, Recording, TraceStep, missing_lines, senders};
+use crate::model::rule::SUSPECTED_VIOLATION;
 use crate::model::{Event, NodeSet, Reason};
-use crate::protocol::external::blame;
+use crate::protocol::external::put_mismatch_first;
 use crate::protocol::raft::message::{AppendEntriesReply, Message};
 use crate::protocol::raft::{ELECTION, HEARTBEAT, Out, Raft, Role};
 use crate::protocol::{Effect, KnownPast, RecordedStep};
@@ -24,12 +24,12 @@ impl Recording {
     /// Afterward, `node` has the recorded state, and `out` sends nothing. If the step is wrong or inconclusive, the
     /// first effect says why.
     pub(super) fn check_and_adopt(&self, step: RecordedStep<'_, Raft>, node: &mut Raft, out: &mut Out) {
-        let RecordedStep { number, before, past, got: received } = step;
+        let RecordedStep { number, before, past, received } = step;
         let recorded = self.step(number);
         // The process wrote this line after its crash, so the step has no effect.
         if recorded.is_from_killed_process {
             *node = before.clone();
-            out.all.clear();
+            out.list.clear();
             return;
         }
         if let Some(reply) = received.and_then(|reply| self.with_true_term(recorded, reply, before)) {
@@ -39,7 +39,7 @@ impl Recording {
         // 1. Check the step against the specification.
         let state = self.complete_state(recorded, before, node);
         let mistake = self.find_mistake(step, state.as_ref(), node, out);
-        let is_inconclusive = mistake.as_ref().is_some_and(|reason| reason.broken == Some(&SUSPECTED));
+        let is_inconclusive = mistake.as_ref().is_some_and(|reason| reason.bug == Some(&SUSPECTED_VIOLATION));
 
         // 2. Adopt the recorded state.
         let mut state = state.or_else(|| self.state_of_stateless_line(recorded, before));
@@ -51,7 +51,7 @@ impl Recording {
             // values.
             state.copy_fields(recorded.omitted, node);
         }
-        out.all.retain(|effect| !matches!(effect, Effect::Send { .. }));
+        out.list.retain(|effect| !matches!(effect, Effect::Send { .. }));
         if let Some(state) = &state {
             node.adopt(state, before, received, out);
         }
@@ -63,9 +63,9 @@ impl Recording {
         if let Some(reason) = senders::check(self, number as usize, received, past, is_receiver_wrong, out) {
             // How the receiver reacts to a message that should not exist does not matter.
             drop_reasons(out);
-            out.all.insert(0, Effect::Because(reason));
+            out.list.insert(0, Effect::Because(reason));
         } else if let Some(reason) = mistake {
-            blame(reason, out);
+            put_mismatch_first(reason, out);
         }
     }
 
@@ -98,22 +98,22 @@ impl Recording {
         let event = &self.step(number).event;
 
         *node = before.clone();
-        out.all.clear();
-        node.take_step(event, out.from.zip(Some(reply)), NO_SERIAL, out);
+        out.list.clear();
+        node.take_step(event, out.sender.zip(Some(reply)), NO_SERIAL, out);
         // The node may also ignore the reply, so no rule requires anything of it.
         drop_reasons(out);
 
         // The past is borrowed again, because it must have the same lifetime as the reply.
         let node_of = |id| past.map_or(before, |past| (past.node)(id));
-        let past = past.map(|past| KnownPast { node: &node_of, ledger: past.safety() });
-        let corrected = RecordedStep { number, before, past: past.as_ref(), got: Some(reply) };
+        let past = past.map(|past| KnownPast { node: &node_of, safety: past.safety() });
+        let corrected = RecordedStep { number, before, past: past.as_ref(), received: Some(reply) };
         self.check_and_adopt(corrected, node, out);
     }
 
     /// Corrects a reply that only looks outdated, because its sender put an earlier term into it than the request had.
     ///
     /// The sender was blamed for that, and a node that remembers the term of its request may still count the reply.
-    fn with_true_term(&self, step: &Recorded, reply: &Message, node: &Raft) -> Option<Message> {
+    fn with_true_term(&self, step: &TraceStep, reply: &Message, node: &Raft) -> Option<Message> {
         let Event::Deliver(id) = step.event else { return None };
         if reply.term() >= node.term() || step.unrecorded_send.is_some() {
             return None;
@@ -128,8 +128,10 @@ impl Recording {
         }
 
         match (request, reply) {
-            (Message::Vote(_), Message::VoteReply(_, granted)) => Some(Message::VoteReply(term, *granted)),
-            (Message::Append(_) | Message::Install(_), Message::AppendReply(reply)) => {
+            (Message::RequestVote(_), Message::VoteReply(_, granted)) => {
+                Some(Message::VoteReply(term, *granted))
+            }
+            (Message::AppendEntries(_) | Message::InstallSnapshot(_), Message::AppendReply(reply)) => {
                 Some(Message::AppendReply(AppendEntriesReply { term, ..reply.clone() }))
             }
             _ => None,
@@ -138,7 +140,7 @@ impl Recording {
 
     /// The state that a line records, with values for the fields that it lacks. `expected` is the node after the
     /// correct step.
-    fn complete_state(&self, step: &Recorded, before: &Raft, expected: &Raft) -> Option<RecordedState> {
+    fn complete_state(&self, step: &TraceStep, before: &Raft, expected: &Raft) -> Option<RecordedState> {
         let mut state = step.state.as_ref()?.unpack();
 
         // An omitted field is unchanged, unless a restart resets it.
@@ -158,7 +160,7 @@ impl Recording {
 
     /// The state after a step whose line has none, which means that nothing has changed. Returns `None` for a crash or
     /// a restart, since these always change the node.
-    fn state_of_stateless_line(&self, step: &Recorded, before: &Raft) -> Option<RecordedState> {
+    fn state_of_stateless_line(&self, step: &TraceStep, before: &Raft) -> Option<RecordedState> {
         if step.is_crash_or_restart() {
             return None;
         }
@@ -173,7 +175,7 @@ impl Recording {
     }
 
     /// The fields that a missing line may have changed, and that no line has recorded since.
-    fn unsure_after(&self, step: &Recorded, before: &Raft, is_inconclusive: bool) -> Fields {
+    fn unsure_after(&self, step: &TraceStep, before: &Raft, is_inconclusive: bool) -> Fields {
         let mut unsure = if is_inconclusive { Fields::all() } else { Fields::unsure_in(before) };
         if step.log_extent == LogExtent::Detached && step.may_follow_missing_line {
             unsure |= Fields::LOG;
@@ -184,7 +186,7 @@ impl Recording {
 
 /// Removes the reasons from the effects of a step.
 fn drop_reasons(out: &mut Out) {
-    out.all.retain(|effect| !matches!(effect, Effect::Because(_)));
+    out.list.retain(|effect| !matches!(effect, Effect::Because(_)));
 }
 
 impl Raft {
@@ -192,7 +194,7 @@ impl Raft {
     fn adopt(&mut self, state: &RecordedState, before: &Raft, received: Option<&Message>, out: &mut Out) {
         // The recorded node may apply entries later, while synod's Raft does so immediately.
         if state.commit < self.commit_index {
-            out.all.retain(|effect| !matches!(effect, Effect::Reply(..)));
+            out.list.retain(|effect| !matches!(effect, Effect::Reply(..)));
             self.undo_commit(before);
         }
 
@@ -209,7 +211,7 @@ impl Raft {
             self.votes_granted = received_votes;
             self.votes_granted.insert(self.id);
             if let Some(Message::VoteReply(term, true)) = received
-                && let Some(voter) = out.from
+                && let Some(voter) = out.sender
                 && *term == state.term
             {
                 self.votes_granted.insert(voter);
@@ -221,7 +223,7 @@ impl Raft {
     pub(super) fn undo_commit(&mut self, before: &Raft) {
         self.applied = before.applied.clone();
         self.store = before.store.clone();
-        self.extensions.served = before.extensions.served.clone();
+        self.extensions.executed_requests = before.extensions.executed_requests.clone();
         self.commit_index = before.commit_index;
     }
 
@@ -238,7 +240,7 @@ impl Raft {
         }
 
         if state.commit > self.commit_index {
-            self.apply(state.commit.min(self.disk.log.last_index()), out);
+            self.buggy_commit_and_apply(state.commit.min(self.disk.log.last_index()), out);
         }
         self.commit_index = state.commit;
 

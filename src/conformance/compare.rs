@@ -7,10 +7,10 @@
 //! the user.
 
 use super::spec::{Breach, Input, Observed, Step};
-use super::{Fields, Recorded, RecordedState, Recording, is_election_timeout};
-use crate::model::rule::SUSPECTED;
+use super::{Fields, RecordedState, Recording, TraceStep, is_election_timeout};
+use crate::model::rule::SUSPECTED_VIOLATION;
 use crate::model::{Event, NodeId, Reason};
-use crate::protocol::external::{RecordedStep, followed};
+use crate::protocol::external::{RecordedStep, followed_rules};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{Out, Raft, Role};
 use crate::protocol::{self, Protocol};
@@ -21,7 +21,7 @@ pub(super) struct Case<'a> {
     pub recording: &'a Recording,
     /// The step number, counted from 1.
     pub number: usize,
-    pub step: &'a Recorded,
+    pub step: &'a TraceStep,
     pub received: Option<&'a Message>,
     /// The node before the step.
     pub before: &'a Raft,
@@ -48,7 +48,7 @@ pub(super) fn compare(
     out: &mut Out,
     find_missing_line: &dyn Fn(&Case<'_>, &Breach) -> Option<&'static str>,
 ) -> Option<Reason> {
-    let RecordedStep { number, got: received, before, .. } = step;
+    let RecordedStep { number, received, before, .. } = step;
     let recorded = recording.step(number);
     let number = number as usize;
 
@@ -70,26 +70,26 @@ pub(super) fn compare(
     let Some(breach) = spec_step.breach() else {
         if spec_step.disregards_input() {
             *expected = before.clone();
-            out.all.clear();
+            out.list.clear();
         }
         return None;
     };
 
     let missing_line = find_missing_line(&case, &breach);
-    let mut reason = breach.naming_null(recorded.nulls).reason(before.id, followed(out));
+    let mut reason = breach.naming_null(recorded.nulls).reason(before.id, followed_rules(out));
     if let Some(missing_line) = missing_line {
         reason.with("missing", missing_line);
-        reason.broken = Some(&SUSPECTED);
+        reason.bug = Some(&SUSPECTED_VIOLATION);
     }
     Some(reason)
 }
 
 /// Lets synod's leader commit in a step in which it would not, because some implementations commit in a separate loop.
 ///
-/// Such a loop shows as a step with an unknown input (an `Event::Turn`), or as a commit index that rises unexpectedly.
+/// Such a loop shows as a step with an unknown input (an `Event::SpontaneousStep`), or as a commit index that rises unexpectedly.
 /// The reasons that this adds to `out` tell the liveness monitor that a commit was due.
 fn commit_late(event: &Event, state: Option<&RecordedState>, leader: &mut Raft, out: &mut Out) {
-    if matches!(event, Event::Turn(_)) {
+    if matches!(event, Event::SpontaneousStep(_)) {
         if let Some(match_index) = state.and_then(RecordedState::match_index) {
             leader.match_index = *match_index;
         }
@@ -116,7 +116,7 @@ impl<'a> Case<'a> {
     /// How much of the step the trace shows.
     fn observed(&self) -> Observed<'a> {
         let Case { recording, step, before, state, out, .. } = *self;
-        let has_unknown_input = matches!(step.event, Event::Turn(_));
+        let has_unknown_input = matches!(step.event, Event::SpontaneousStep(_));
         let may_count_votes = has_unknown_input && before.role == Role::Candidate;
         // In a node's first line, the timer may have been running already.
         let election_due = if step.is_first_of_node { None } else { step.election_due };
@@ -140,7 +140,7 @@ impl<'a> Case<'a> {
         if !self.step.has_input {
             return Input::Unknown;
         }
-        if let Some((from, message)) = self.out.from.zip(self.received) {
+        if let Some((from, message)) = self.out.sender.zip(self.received) {
             return Input::Message(from, message);
         }
         // The options decide whether a timeout starts an election. With PreVote, for example, it does not.
@@ -150,7 +150,7 @@ impl<'a> Case<'a> {
 
         match &self.step.event {
             Event::Crash(_) | Event::Restart(_) => Input::Restart,
-            Event::Fire(..) => Input::Timeout,
+            Event::Timeout(..) => Input::Timeout,
             Event::Request(_, command) => Input::Command(command),
             _ => Input::Other,
         }
@@ -169,7 +169,7 @@ impl Raft {
         use protocol::Input::{Receive, Request, Timeout};
         match (event, received) {
             (Event::Crash(_) | Event::Restart(_), _) => *self = Raft::boot(self.id, self.disk.clone(), out),
-            (Event::Fire(_, timer, _), _) => self.step(Timeout(timer, None), out),
+            (Event::Timeout(_, timer, _), _) => self.step(Timeout(timer, None), out),
             (Event::Request(_, command), _) => self.step(Request(command.clone(), request), out),
             (_, Some((from, message))) => self.step(Receive { from, message: message.clone() }, out),
             _ => {}

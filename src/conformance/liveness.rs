@@ -129,12 +129,12 @@ impl LivenessMonitor {
     fn watch_repair(&mut self, step: &CheckedStep<'_>) {
         let node = step.after;
         for (follower, message) in &step.recorded.sent {
-            if let Message::Install(install) = message {
+            if let Message::InstallSnapshot(install) = message {
                 self.repair(node.id, *follower, install.term).snapshot = install.snapshot.log.last_index();
             }
         }
 
-        if let Some((leader, Message::Append(append))) = step.received
+        if let Some((leader, Message::AppendEntries(append))) = step.received
             && (step.applies(&rules::ENTRY_MISSING) || step.applies(&rules::ENTRY_DIFFERS))
         {
             self.repair(leader, node.id, node.term()).add_rejection(append.prev_log_index());
@@ -173,8 +173,8 @@ impl LivenessMonitor {
         }
 
         // A leader may ignore an old rejection if the current entry would be accepted.
-        let follower_log = &step.nodes[follower.index()].of::<Raft>().disk.log;
-        let common_prefix_len = follower_log.common(&leader.disk.log);
+        let follower_log = &step.nodes[follower.index()].state_as::<Raft>().disk.log;
+        let common_prefix_len = follower_log.common_prefix_len(&leader.disk.log);
         if common_prefix_len >= next_index - 1 {
             return;
         }
@@ -198,7 +198,7 @@ impl LivenessMonitor {
         if node.role == Role::Leader {
             if keeps_commit_index && step.applies(&rules::COMMIT_BY_MAJORITY) {
                 self.on_majority_ack(step);
-            } else if matches!(step.recorded.event, Event::Fire(..)) {
+            } else if matches!(step.recorded.event, Event::Timeout(..)) {
                 self.on_heartbeat(step);
             }
         } else if node.role == Role::Follower && keeps_commit_index && step.applies(&rules::FOLLOW_COMMIT) {
@@ -209,7 +209,7 @@ impl LivenessMonitor {
     /// A follower could raise its commit index, but does not. Only a heartbeat counts as a missed chance: a follower may
     /// wait for one, and may skip entries that begin before its commit index.
     fn on_ignored_commit(&mut self, step: &CheckedStep<'_>) {
-        let Some((_, Message::Append(append))) = step.received else { return };
+        let Some((_, Message::AppendEntries(append))) = step.received else { return };
         if !append.entries.is_empty() {
             return;
         }

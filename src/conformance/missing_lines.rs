@@ -14,7 +14,7 @@
 
 use super::compare::Case;
 use super::spec::Breach;
-use super::{Fields, LogExtent, NO_SERIAL, Recorded, RecordedState, is_election_timeout};
+use super::{Fields, LogExtent, NO_SERIAL, RecordedState, TraceStep, is_election_timeout};
 use crate::model::NodeId;
 use crate::protocol::KnownPast;
 use crate::protocol::raft::message::Message;
@@ -88,7 +88,7 @@ impl MissingLines<'_, '_> {
     /// All other nodes of the cluster.
     fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let id = self.id();
-        self.case.out.world.config.all().filter(move |peer| *peer != id)
+        self.case.out.world.config.node_ids().filter(move |peer| *peer != id)
     }
 
     /// Whether a breach in this field may only be due to a value that the line takes over from earlier lines.
@@ -130,19 +130,19 @@ impl MissingLines<'_, '_> {
         }
 
         // The field is the log, which may have grown since.
-        let common_prefix_len = next_state.log.common(&expected.disk.log);
+        let common_prefix_len = next_state.log.common_prefix_len(&expected.disk.log);
         common_prefix_len == expected.last_index()
     }
 
     /// The node's next step whose line records these fields, and the state after it.
-    fn next_line_with(&self, fields: Fields) -> Option<(&Recorded, RecordedState)> {
+    fn next_line_with(&self, fields: Fields) -> Option<(&TraceStep, RecordedState)> {
         let mut later_steps = self.steps_after(self.case.number, self.id());
         let (_, step) = later_steps.find(|(_, step)| step.records(fields))?;
         Some((step, step.state.as_ref()?.unpack()))
     }
 
     /// The steps of a node that have a state and follow the step with this number, each with its index.
-    fn steps_after(&self, number: usize, id: NodeId) -> impl Iterator<Item = (usize, &Recorded)> {
+    fn steps_after(&self, number: usize, id: NodeId) -> impl Iterator<Item = (usize, &TraceStep)> {
         let later_steps = self.case.recording.steps.iter().enumerate().skip(number).take(MAX_STEPS);
         later_steps.filter(move |(_, step)| {
             step.node == Some(id) && !step.is_from_killed_process && step.state.is_some()
@@ -177,15 +177,15 @@ impl MissingLines<'_, '_> {
         }
 
         // Put the node into the assumed state, let synod's Raft take the step from there, and check it again.
-        let mut effects = Out::new(before.id, out.from, out.world);
+        let mut effects = Out::new(before.id, out.sender, out.world);
         let mut assumed = before.clone();
         assumed.become_recorded(&hypothesis.before, &mut effects);
-        effects.all.clear();
+        effects.list.clear();
         // The missing line may have been the first message from the leader.
         assumed.leader = assumed.leader.or(recording.evidence.leader(assumed.term()));
 
         let mut expected = assumed.clone();
-        expected.take_step(&step.event, out.from.zip(received), NO_SERIAL, &mut effects);
+        expected.take_step(&step.event, out.sender.zip(received), NO_SERIAL, &mut effects);
 
         let case = Case {
             before: &assumed,
@@ -235,7 +235,7 @@ impl MissingLines<'_, '_> {
 }
 
 /// The highest term that a node can have had before a step, given its state afterward. An election raises the term.
-fn term_before(step: &Recorded, after: &RecordedState) -> u64 {
+fn term_before(step: &TraceStep, after: &RecordedState) -> u64 {
     if is_election_timeout(&step.event) { after.term.saturating_sub(1) } else { after.term }
 }
 

@@ -5,7 +5,7 @@
 //! A *harness* is the program that runs the nodes. Its file gives no term, or only logs that nodes crash and come back.
 //! It is written beside the nodes' own files, so it has no place in the given order.
 
-use super::{Fields, Location, Recorded, Recording};
+use super::{Fields, Location, Recording, TraceStep};
 use crate::model::{Event, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +27,7 @@ pub(crate) struct AssumedOrder {
 struct NodeStep<'a> {
     number: u64,
     node: NodeId,
-    recorded: &'a Recorded,
+    recorded: &'a TraceStep,
 }
 
 impl NodeStep<'_> {

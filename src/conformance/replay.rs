@@ -8,13 +8,13 @@
 //! from the trace could explain why it seems to break a rule.
 
 use super::liveness::{CheckedStep, Finding, LivenessMonitor};
-use super::{Fields, Recorded, Recording, is_about_elections};
-use crate::model::rule::SUSPECTED;
+use super::{Fields, Recording, TraceStep, is_about_elections};
+use crate::model::rule::SUSPECTED_VIOLATION;
 use crate::model::{
-    BugSet, Change, Config, Event, Guarantee, Log, NodeFacts, NodeId, NodeSet, Reason, SafetyHistory,
+    BugSet, Config, Event, Guarantee, Log, NodeChange, NodeFacts, NodeId, NodeSet, Reason, SafetyHistory,
     Violation, safety,
 };
-use crate::protocol::raft::{Message, Out, PROFILE, Raft, Role, Terms, rules, terms};
+use crate::protocol::raft::{Message, Out, PROFILE, Raft, RaftRecord, Role, raft_record, rules};
 use crate::protocol::{self, Effect, KnownPast, Protocol, RecordedRun, RecordedStep, World};
 use std::mem;
 use std::sync::Arc;
@@ -38,7 +38,7 @@ pub(crate) struct IrregularStep {
 impl IrregularStep {
     /// Why the step is wrong or inconclusive, unless it only violates a guarantee.
     pub(crate) fn broken_rule(&self) -> Option<&Reason> {
-        self.reasons.first().filter(|reason| reason.broken.is_some())
+        self.reasons.first().filter(|reason| reason.bug.is_some())
     }
 
     pub(crate) fn is_wrong_restart(&self) -> bool {
@@ -91,10 +91,10 @@ pub(crate) struct Replay<'a> {
 impl<'a> Replay<'a> {
     pub fn new(recording: &'a Recording, config: Config) -> Replay<'a> {
         let live = NodeSet::full(config.nodes);
-        let world = World { config, broken: BugSet::default(), live, now: 0, begun: false };
+        let world = World { config, injected_bugs: BugSet::default(), live, now: 0, has_run_begun: false };
 
         let mut guarantees = PROFILE.guarantees.to_vec();
-        guarantees.retain(|guarantee| recording.can_judge(guarantee.id));
+        guarantees.retain(|guarantee| recording.can_check(guarantee.id));
         let mut log_guarantees = guarantees.clone();
         log_guarantees.retain(|guarantee| !is_about_elections(guarantee.id));
 
@@ -102,19 +102,19 @@ impl<'a> Replay<'a> {
             recording,
             steps_taken: 0,
             requests: 0,
-            nodes: config.all().map(|id| node_facts(empty_node(id, world).into(), live)).collect(),
-            history: SafetyHistory::new::<Terms>(),
+            nodes: config.node_ids().map(|id| node_facts(empty_node(id, world).into(), live)).collect(),
+            history: SafetyHistory::new::<RaftRecord>(),
             guarantees,
             log_guarantees,
             liveness: LivenessMonitor::default(),
-            out: Out::new(NodeId::FIRST, None, World { begun: true, ..world }),
+            out: Out::new(NodeId::FIRST, None, World { has_run_begun: true, ..world }),
             is_history_unsure: false,
         };
 
         // The initial states are part of the history against which the guarantees are checked.
-        for id in config.all() {
+        for id in config.node_ids() {
             let mut node = empty_node(id, world);
-            let has_initial_state = recording.begin(&mut node, &mut Out::new(id, None, world));
+            let has_initial_state = recording.set_initial_state(&mut node, &mut Out::new(id, None, world));
             if has_initial_state {
                 let before = mem::replace(&mut replay.nodes[id.index()], node_facts(node.into(), live));
                 replay.check_guarantees(None, &before);
@@ -129,7 +129,7 @@ impl<'a> Replay<'a> {
     }
 
     /// Replays one step, and returns it if it is irregular.
-    fn take_step(&mut self, step: &'a Recorded) -> Option<IrregularStep> {
+    fn take_step(&mut self, step: &'a TraceStep) -> Option<IrregularStep> {
         let id = step.node.or_else(|| step.event.node())?;
         let received = self.recording.received(step);
         if matches!(step.event, Event::Request(..)) {
@@ -156,14 +156,14 @@ impl<'a> Replay<'a> {
         }
 
         // 3. Check that the node makes progress.
-        let after: &Raft = self.nodes[id.index()].of();
+        let after: &Raft = self.nodes[id.index()].state_as();
         self.is_history_unsure |= step.state.is_some() && !Fields::unsure_in(after).is_empty();
         let checked = CheckedStep {
             number: self.steps_taken,
             recorded: step,
             received,
             out: &self.out,
-            before: before.of(),
+            before: before.state_as(),
             after,
             nodes: &self.nodes,
             history: &self.history,
@@ -186,38 +186,38 @@ impl<'a> Replay<'a> {
 
     /// How the latest step has fared. If it breaks a rule, its first effect is the reason that says so.
     fn rule_check(&self) -> RuleCheck {
-        let Some(Effect::Because(reason)) = self.out.all.first() else { return RuleCheck::Correct };
-        let Some(marker) = reason.broken else { return RuleCheck::Correct };
-        if *marker == SUSPECTED { RuleCheck::Inconclusive } else { RuleCheck::Wrong }
+        let Some(Effect::Because(reason)) = self.out.list.first() else { return RuleCheck::Correct };
+        let Some(marker) = reason.bug else { return RuleCheck::Correct };
+        if *marker == SUSPECTED_VIOLATION { RuleCheck::Inconclusive } else { RuleCheck::Wrong }
     }
 
     /// Takes the correct step, checks the recorded one against it, and returns the node with the recorded state.
     fn run_node(
         &mut self,
         id: NodeId,
-        step: &Recorded,
+        step: &TraceStep,
         received: Option<(NodeId, &Message)>,
         detail: Detail,
     ) -> Arc<Raft> {
         let out = &mut self.out;
-        out.all.clear();
-        out.explains = detail == Detail::Explained;
+        out.list.clear();
+        out.records_explanations = detail == Detail::Explained;
         out.node = id;
-        out.from = received.map(|(from, _)| from);
+        out.sender = received.map(|(from, _)| from);
         out.world.now = step.time;
         if matches!(step.event, Event::Restart(_)) {
             out.world.live.insert(id);
         }
 
-        let before: &Raft = self.nodes[id.index()].of();
+        let before: &Raft = self.nodes[id.index()].state_as();
         let mut after = Arc::new(before.clone());
         let node = Arc::make_mut(&mut after);
         node.take_step(&step.event, received, self.requests, out);
 
-        let past = KnownPast { node: &|id| self.nodes[id.index()].of(), ledger: &self.history };
+        let past = KnownPast { node: &|id| self.nodes[id.index()].state_as(), safety: &self.history };
         let message = received.map(|(_, message)| message);
         let recorded_step =
-            RecordedStep { number: self.steps_taken, got: message, before, past: Some(&past) };
+            RecordedStep { number: self.steps_taken, received: message, before, past: Some(&past) };
         self.recording.check_and_adopt(recorded_step, node, out);
 
         if matches!(step.event, Event::Crash(_)) {
@@ -230,7 +230,7 @@ impl<'a> Replay<'a> {
     fn explain_from(
         &mut self,
         before: &mut NodeFacts,
-        step: &Recorded,
+        step: &TraceStep,
         received: Option<(NodeId, &Message)>,
     ) {
         let id = before.id;
@@ -242,7 +242,7 @@ impl<'a> Replay<'a> {
     /// Empties the effects of the latest step, and returns the reasons among them.
     fn take_reasons(&mut self) -> Vec<Reason> {
         let mut reasons = Vec::new();
-        for effect in self.out.all.drain(..) {
+        for effect in self.out.list.drain(..) {
             if let Effect::Because(reason) = effect {
                 reasons.push(reason);
             }
@@ -254,8 +254,8 @@ impl<'a> Replay<'a> {
     fn check_guarantees(&mut self, event: Option<&Event>, before: &NodeFacts) -> Vec<Violation> {
         let nodes = &self.nodes;
         let after = &nodes[before.id.index()];
-        let old: &Raft = before.of();
-        let new: &Raft = after.of();
+        let old: &Raft = before.state_as();
+        let new: &Raft = after.state_as();
 
         let has_same_election_state =
             old.role == new.role && old.term() == new.term() && old.disk.voted_for == new.disk.voted_for;
@@ -265,17 +265,18 @@ impl<'a> Replay<'a> {
         }
 
         let others = || nodes.iter().filter(|node| node.id != after.id).cloned().collect();
-        let change = Change { event, quorum: self.out.world.config.quorum(), before, after, others: &others };
-        (PROFILE.record)(&mut self.history, &change);
+        let change =
+            NodeChange { event, quorum: self.out.world.config.quorum(), before, after, others: &others };
+        (PROFILE.record_change)(&mut self.history, &change);
 
         // Most steps only extend a log, which needs no full check. Debug builds confirm that at every step.
-        let is_safe = has_same_election_state && only_grows(old, new, nodes, terms(&self.history));
+        let is_safe = has_same_election_state && only_grows(old, new, nodes, raft_record(&self.history));
         if is_safe && !cfg!(debug_assertions) {
             return Vec::new();
         }
 
         let guarantees = if has_same_election_state { &self.log_guarantees } else { &self.guarantees };
-        let violations = safety::judge(guarantees, &change, &mut self.history, self.steps_taken);
+        let violations = safety::check_guarantees(guarantees, &change, &mut self.history, self.steps_taken);
         debug_assert!(!is_safe || violations.is_empty(), "the shortcut would miss {violations:?}");
         violations
     }
@@ -297,7 +298,7 @@ impl Iterator for Replay<'_> {
 }
 
 /// Whether all violations are about logs, and a missing line may have changed the log of the step's node.
-fn rest_on_unsure_log(violations: &[Violation], step: &Recorded) -> bool {
+fn rest_on_unsure_log(violations: &[Violation], step: &TraceStep) -> bool {
     let may_have_other_log =
         step.has_input && step.may_follow_missing_line && step.inherited_fields().contains(Fields::LOG);
     may_have_other_log && violations.iter().all(|violation| !is_about_elections(violation.guarantee))
@@ -305,7 +306,7 @@ fn rest_on_unsure_log(violations: &[Violation], step: &Recorded) -> bool {
 
 /// Whether a node has only appended, committed and applied entries, in agreement with all logs and with the history,
 /// which already includes this step. If its role and term are unchanged too, it has violated no guarantee.
-fn only_grows(old: &Raft, new: &Raft, nodes: &[NodeFacts], history: &Terms) -> bool {
+fn only_grows(old: &Raft, new: &Raft, nodes: &[NodeFacts], history: &RaftRecord) -> bool {
     let log = &new.disk.log;
     let keeps_everything =
         new.commit_index >= old.commit_index && is_prefix(&old.disk.log, log) && is_prefix(&old.applied, log);
@@ -316,15 +317,16 @@ fn only_grows(old: &Raft, new: &Raft, nodes: &[NodeFacts], history: &Terms) -> b
 }
 
 /// Whether a node has applied only what the others have, and every leader holds all committed entries.
-fn applies_safely(node: &Raft, nodes: &[NodeFacts], history: &Terms) -> bool {
-    let mut leaders = nodes.iter().map(NodeFacts::of::<Raft>).filter(|other| other.role == Role::Leader);
-    !history.contradicted
-        && is_prefix(&node.applied, &history.applied)
-        && leaders.all(|leader| is_prefix(&history.committed, &leader.disk.log))
+fn applies_safely(node: &Raft, nodes: &[NodeFacts], history: &RaftRecord) -> bool {
+    let mut leaders =
+        nodes.iter().map(NodeFacts::state_as::<Raft>).filter(|other| other.role == Role::Leader);
+    !history.has_applied_conflict
+        && is_prefix(&node.applied, &history.first_applied)
+        && leaders.all(|leader| is_prefix(&history.longest_applied, &leader.disk.log))
 }
 
 fn agrees_with_all_logs(log: &Log, nodes: &[NodeFacts]) -> bool {
-    let mut others = nodes.iter().map(|node| &node.of::<Raft>().disk.log);
+    let mut others = nodes.iter().map(|node| &node.state_as::<Raft>().disk.log);
     others.all(|other| is_prefix(other, log) || is_prefix(log, other))
 }
 

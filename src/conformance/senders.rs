@@ -11,7 +11,7 @@
 use super::Recording;
 use super::spec::Breach;
 use super::spec::requirements::{ONE_VOTE, Requirement, SEND_ENTRIES, VOTE_REQUEST};
-use crate::model::rule::{RECORDED, SUSPECTED};
+use crate::model::rule::{RECORDED_VIOLATION, SUSPECTED_VIOLATION};
 use crate::model::{NodeId, Reason};
 use crate::protocol::KnownPast;
 use crate::protocol::raft::message::{AppendEntries, Message};
@@ -33,7 +33,7 @@ pub(super) fn check(
     }
 
     let message = received?;
-    let delivery = Delivery { recording, number, from: out.from?, to: out.node, term: message.term() };
+    let delivery = Delivery { recording, number, from: out.sender?, to: out.node, term: message.term() };
     // A receiver that wrongly stays leader in a new term is no evidence against the sender.
     if is_receiver_wrong && recording.evidence.leader(delivery.term) == Some(delivery.to) {
         return None;
@@ -43,7 +43,7 @@ pub(super) fn check(
     let reason = delivery.check(message, sender)?;
 
     // A suspicion about the sender must not hide what is known about the receiver.
-    let is_certain = reason.broken == Some(&RECORDED);
+    let is_certain = reason.bug == Some(&RECORDED_VIOLATION);
     if is_receiver_wrong && !is_certain { None } else { Some(reason) }
 }
 
@@ -63,10 +63,10 @@ impl Delivery<'_> {
     fn check(&self, message: &Message, sender: &Raft) -> Option<Reason> {
         let still_leads = sender.role == Role::Leader && sender.term() == self.term;
         match message {
-            Message::Append(append) if still_leads && is_from_log_of(append, sender) => None,
-            Message::Append(append) => self.check_leader().or_else(|| self.check_entries(append)),
-            Message::Install(_) if !still_leads => self.check_leader(),
-            Message::Vote(_) => self.check_candidate(),
+            Message::AppendEntries(append) if still_leads && is_from_log_of(append, sender) => None,
+            Message::AppendEntries(append) => self.check_leader().or_else(|| self.check_entries(append)),
+            Message::InstallSnapshot(_) if !still_leads => self.check_leader(),
+            Message::RequestVote(_) => self.check_candidate(),
             Message::VoteReply(_, true) => self.check_voter(),
             _ => None,
         }
@@ -106,7 +106,9 @@ impl Delivery<'_> {
 
         // No line shows the sender as leader, but that line may be missing.
         if evidence.may_lack_lines {
-            reason.with("missing", "judge.missing-vote").broken_with_text(&SUSPECTED, "sender-not-leader");
+            reason
+                .with("missing", "judge.missing-vote")
+                .violated_by_with_text(&SUSPECTED_VIOLATION, "sender-not-leader");
         }
         Some(reason)
     }

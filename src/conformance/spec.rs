@@ -202,7 +202,7 @@ impl<'a> Step<'a> {
 
     /// The received RequestVote with its candidate, unless it is stale.
     fn vote_request(&self) -> Option<(NodeId, &'a RequestVote)> {
-        let (from, Message::Vote(request)) = self.message()? else { return None };
+        let (from, Message::RequestVote(request)) = self.message()? else { return None };
         Some((from, request))
     }
 
@@ -210,13 +210,13 @@ impl<'a> Step<'a> {
     /// leader need not, since it has such a rival only if a rule was broken earlier.
     fn leader_request(&self) -> Option<(NodeId, &'a Message)> {
         let (from, message) = self.message()?;
-        let is_request = matches!(message, Message::Append(_) | Message::Install(_));
+        let is_request = matches!(message, Message::AppendEntries(_) | Message::InstallSnapshot(_));
         if is_request && !self.stays_leader() { Some((from, message)) } else { None }
     }
 
     /// The received AppendEntries, if it is from the leader of the node's term.
     fn append(&self) -> Option<&'a AppendEntries> {
-        let (_, Message::Append(append)) = self.leader_request()? else { return None };
+        let (_, Message::AppendEntries(append)) = self.leader_request()? else { return None };
         Some(append)
     }
 
@@ -248,7 +248,7 @@ impl<'a> Step<'a> {
     /// known to be comparable, only the terms count.
     fn first_difference(&self, other: &Log, from: u64, to: u64) -> Option<u64> {
         let log = &self.after.log;
-        let common_prefix_len = log.common(other);
+        let common_prefix_len = log.common_prefix_len(other);
         let start = from.max(common_prefix_len + 1);
         if self.observed.has_commands {
             (start..=to).find(|index| log.entry(*index) != other.entry(*index))

@@ -5,7 +5,7 @@
 
 use super::contents::{Card, Diagram, TableColumn};
 use crate::i18n::MessageCatalog;
-use crate::model::{NOTHING, UiText};
+use crate::model::{ABSENT_TEXT, UiText};
 
 /// A line for each node that has changed: `n3  log[1] 1:X → 2:Y`.
 pub fn lines(before: &Diagram, after: &Diagram, catalog: &MessageCatalog) -> Vec<String> {
@@ -28,10 +28,12 @@ fn changes(old: &Card, new: &Card, columns: &[TableColumn], catalog: &MessageCat
     }
 
     for line in &new.lines {
-        let Some(old_line) = old.lines.iter().find(|old_line| old_line.word == line.word) else { continue };
+        let Some(old_line) = old.lines.iter().find(|old_line| old_line.label_key == line.label_key) else {
+            continue;
+        };
         // Skip values that were not shown before and values that a crash erased.
         if !old_line.value.is_empty() && !line.value.is_empty() {
-            let name = field_name(line.word, catalog);
+            let name = field_name(line.label_key, catalog);
             changes.extend(describe_change(name, &old_line.value, &line.value, catalog));
         }
     }
@@ -53,7 +55,7 @@ fn field_name(word: &str, catalog: &MessageCatalog) -> String {
 }
 
 fn column_name(column: &TableColumn, catalog: &MessageCatalog) -> String {
-    let name = field_name(column.word, catalog);
+    let name = field_name(column.label_key, catalog);
     match column.index {
         Some(index) => format!("{name}[{index}]"),
         None => name,
@@ -62,7 +64,7 @@ fn column_name(column: &TableColumn, catalog: &MessageCatalog) -> String {
 
 /// How many entries of its row a node knows to be committed.
 fn committed_count(card: &Card) -> String {
-    card.row.iter().filter(|cell| cell.done).count().to_string()
+    card.row.iter().filter(|cell| cell.is_committed).count().to_string()
 }
 
 /// The catalog key of a node's role. If roles are not shown, a running node is simply up.
@@ -87,5 +89,5 @@ fn describe_change(name: String, old: &str, new: &str, catalog: &MessageCatalog)
 }
 
 fn or_nothing(value: &str) -> String {
-    if value.is_empty() { NOTHING.into() } else { value.into() }
+    if value.is_empty() { ABSENT_TEXT.into() } else { value.into() }
 }

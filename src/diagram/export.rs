@@ -56,7 +56,7 @@ impl Export {
     /// The diagram of a session's run, as the contents of a file.
     pub fn write(&self, session: &Session, catalog: &MessageCatalog) -> String {
         // While the guard lives, nodes are printed with the names that they have in a recorded run.
-        let _names = NodeNamesGuard::new(session.own_names());
+        let _names = NodeNamesGuard::new(session.recorded_names());
         if self.logs {
             self.write_logs(session.history(), catalog)
         } else {

@@ -11,7 +11,7 @@ use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::overview::{CardKind, NodeRow, NodeTable, ReplacedEntry, Tile};
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 use crate::model::{NodeId, UiText};
 use crate::sim::Step;
 
@@ -49,14 +49,14 @@ struct Cell {
 
 impl Cell {
     fn new(text: &str) -> Cell {
-        Cell { text: plain(text).into_owned(), ..Cell::default() }
+        Cell { text: escape_controls(text).into_owned(), ..Cell::default() }
     }
 
     /// The box of an entry, with its term and its commit mark.
     fn of_tile(tile: &Tile, catalog: &MessageCatalog) -> Cell {
         let text = with_short_values(&catalog.format(&tile.text));
         let mark = if tile.committed { COMMITTED } else { "" };
-        let parts = [tile.prefix.as_str(), &text, mark];
+        let parts = [tile.epoch_label.as_str(), &text, mark];
         let label = join(parts.iter().filter(|part| !part.is_empty()), " ");
         Cell { hue: Some(tile.hue), is_setback: tile.is_rejection, ..Cell::new(&label) }
     }
@@ -84,13 +84,13 @@ impl Cell {
 impl LogFigure {
     /// The logs after this step, or after the current one if that is earlier.
     pub fn of(history: &History, step: u64, catalog: &MessageCatalog) -> LogFigure {
-        let step = step.min(Timeline::of(history).here());
+        let step = step.min(Timeline::of(history).current_step_number());
         LogFigure::of_table(&table_after(history, step), step, catalog)
     }
 
     /// The logs at the end of a part of a run, with the entries that were overwritten from its first step on.
     pub fn since(first_step: u64, history: &History, catalog: &MessageCatalog) -> LogFigure {
-        let step = Timeline::of(history).here();
+        let step = Timeline::of(history).current_step_number();
         let table = table_after(history, step);
         let mut figure = LogFigure::of_table(&table, step, catalog);
         let heading = UiText::plain("sequence.logs-at-end").with("text", catalog.format(&table.title));
@@ -239,7 +239,7 @@ impl LogFigure {
 
 /// The node table after a step of the current path.
 fn table_after(history: &History, step: u64) -> NodeTable {
-    let moment = Timeline::of(history).id(step).unwrap_or(0);
+    let moment = Timeline::of(history).moment_id(step).unwrap_or(0);
     let (sim, _) = history.replay(moment);
     let facts = sim.facts();
 
@@ -254,15 +254,15 @@ fn replaced_since(first_step: u64, history: &History, table: &NodeTable) -> Vec<
     let timeline = Timeline::of(history);
     let first_position = table.grid.columns.first().map_or(1, |column| column.position);
     let first_step = first_step.max(1);
-    let mut reader = HistoryReader::new(history, timeline.id(first_step - 1).unwrap_or(0));
+    let mut reader = HistoryReader::new(history, timeline.moment_id(first_step - 1).unwrap_or(0));
 
     let mut replaced = Vec::new();
-    for moment in (first_step..=timeline.here()).filter_map(|step| timeline.id(step)) {
-        if let Some(step) = reader.read(history, moment)
+    for moment in (first_step..=timeline.current_step_number()).filter_map(|step| timeline.moment_id(step)) {
+        if let Some(step) = reader.move_to(history, moment)
             && may_overwrite(&step, first_position)
         {
-            let before = history.replay(timeline.id(step.number - 1).unwrap_or(0)).0.facts();
-            let after = reader.sim().facts();
+            let before = history.replay(timeline.moment_id(step.number - 1).unwrap_or(0)).0.facts();
+            let after = reader.cluster().facts();
             let overview = overview::between(history, moment, Some(&before), &after, Some(table.grid.focus));
             replaced.extend(overview.table.grid.replaced);
         }
@@ -273,8 +273,10 @@ fn replaced_since(first_step: u64, history: &History, table: &NodeTable) -> Vec<
 
 /// Whether a step does more than append to a log that reaches this position. Comparing two tables costs far more.
 fn may_overwrite(step: &Step, first_position: u64) -> bool {
-    let logs = step.change.as_ref().and_then(|(before, after)| before.log().zip(after.log()));
-    logs.is_some_and(|(old, new)| old.last_index() >= first_position && old.common(&new) < old.last_index())
+    let logs = step.before_and_after.as_ref().and_then(|(before, after)| before.log().zip(after.log()));
+    logs.is_some_and(|(old, new)| {
+        old.last_index() >= first_position && old.common_prefix_len(&new) < old.last_index()
+    })
 }
 
 /// A proposer that is no acceptor has nothing to show.

@@ -6,7 +6,7 @@
 
 use crate::catalog;
 use crate::history::{History, MomentId};
-use crate::model::overview::{NodeTable, Overview, Source};
+use crate::model::overview::{NodeTable, Overview, OverviewInput};
 use crate::model::{AnyEnvelope, Facts};
 use crate::pseudocode::ChangedCheck;
 
@@ -17,7 +17,7 @@ pub(crate) use recent::RecentMessages;
 
 /// The overview of a state whose past is unknown.
 pub fn of(facts: &Facts) -> Overview {
-    catalog::overview(&Source::new(facts))
+    catalog::overview(&OverviewInput::new(facts))
 }
 
 /// The overview at a moment of a run. It needs two replays, for the states before and after the last step.
@@ -65,12 +65,18 @@ pub(crate) fn after_step(
 ) -> Overview {
     let sent = &recent.messages;
     let focus = focus.or_else(|| changed_log_end(before?.facts, facts));
-    let mut overview = catalog::overview(&Source { facts, sent, focus, steps: &recent.steps, explained });
+    let mut overview = catalog::overview(&OverviewInput {
+        facts,
+        recent_messages: sent,
+        focus_position: focus,
+        recent_steps: &recent.steps,
+        explained_message: explained,
+    });
     slots::fill(&mut overview.rounds, history, moment, recent);
 
     // A note on a check that a bug has replaced is false, and a true one would give a secret bug away.
     let notes = &mut overview.table.grid.observations;
-    notes.retain(|note| !note.check.is_some_and(|check| ChangedCheck::includes(check, facts)));
+    notes.retain(|note| !note.explaining_rule.is_some_and(|check| ChangedCheck::includes(check, facts)));
     let Some(before) = before else { return overview };
 
     // The changes are found by comparing with the earlier table, scrolled to the same position.
@@ -80,9 +86,14 @@ pub(crate) fn after_step(
     } else {
         let count = facts.step.saturating_sub(before.facts.step) as usize;
         let steps = &recent.steps[..recent.steps.len().saturating_sub(count)];
-        let sent_before = &sent[..steps.iter().map(|step| step.sent).sum()];
-        let source =
-            Source { facts: before.facts, sent: sent_before, focus: Some(focus), steps, explained: None };
+        let sent_before = &sent[..steps.iter().map(|step| step.sent_count).sum()];
+        let source = OverviewInput {
+            facts: before.facts,
+            recent_messages: sent_before,
+            focus_position: Some(focus),
+            recent_steps: steps,
+            explained_message: None,
+        };
         overview.table.mark_changes(&catalog::overview(&source).table);
     }
     overview
@@ -90,8 +101,8 @@ pub(crate) fn after_step(
 
 /// The lowest end of the logs that have just changed. A node that is catching up may be far behind the others.
 fn changed_log_end(before: &Facts, after: &Facts) -> Option<u64> {
-    let log = after.profile.log?;
+    let log = after.profile.log_field?;
     let changed =
-        before.nodes.iter().zip(&after.nodes).filter(|(old, new)| (log.differs)(&*old.kept, &*new.kept));
+        before.nodes.iter().zip(&after.nodes).filter(|(old, new)| (log.differs)(&*old.state, &*new.state));
     changed.map(|(_, new)| new.read(log.whole()).last_index()).min()
 }

@@ -4,7 +4,7 @@
 //! [`result`]. The lab draws the rows that are visible. [`text`], [`svg`] and [`mermaid`] write a whole [`Sequence`].
 
 use super::hue;
-use crate::account::{AccountReader, Form};
+use crate::account::{Form, StepDescriber};
 use crate::history::History;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
@@ -105,7 +105,7 @@ impl Sequence {
     /// These steps of the path to the current one, and the messages in flight after them.
     pub fn part(history: &History, steps: RangeInclusive<u64>, catalog: &MessageCatalog) -> Sequence {
         let timeline = Timeline::of(history);
-        let last = timeline.here().min(*steps.end());
+        let last = timeline.current_step_number().min(*steps.end());
 
         let mut reader = RowReader::new(history);
         let outline = Outline::of(&timeline, *steps.start()..=last);
@@ -113,7 +113,7 @@ impl Sequence {
             outline.spans().iter().filter_map(|span| Row::of(*span, &mut reader, catalog)).collect();
 
         // Messages in flight follow in the order in which they are due, and delayed ones come last.
-        let (sim, _) = history.replay(timeline.id(last).unwrap_or(0));
+        let (sim, _) = history.replay(timeline.moment_id(last).unwrap_or(0));
         let facts = sim.facts();
         let mut flights: Vec<&AnyInFlight> = facts.messages.iter().collect();
         flights.sort_by_key(|flight| (flight.held, flight.due));
@@ -126,12 +126,12 @@ impl Sequence {
 /// Replays the steps that rows describe. Rows that are read in order need no jump.
 pub(crate) struct RowReader<'a> {
     history: &'a History,
-    accounts: AccountReader<'a>,
+    accounts: StepDescriber<'a>,
 }
 
 impl<'a> RowReader<'a> {
     pub fn new(history: &'a History) -> RowReader<'a> {
-        RowReader { history, accounts: AccountReader::new(history) }
+        RowReader { history, accounts: StepDescriber::new(history) }
     }
 }
 
@@ -142,20 +142,20 @@ impl Row {
         let catalog = catalog.language.with_detail(false).catalog();
         let timeline = Timeline::of(reader.history);
         let activities = timeline.activities(span.last);
-        let nodes = reader.history.present().config().all();
+        let nodes = reader.history.cluster().config().node_ids();
         let down: NodeSet = nodes.filter(|node| activities[node.index()] == Activity::Down).collect();
 
         if span.is_folded(&timeline) {
             return Some(Row::of_heartbeats(span, down, &timeline, catalog));
         }
 
-        let account = reader.accounts.read(timeline.id(span.last)?)?;
-        let step = &account.step;
+        let description = reader.accounts.read(timeline.moment_id(span.last)?)?;
+        let step = &description.step;
         let mark = Mark::of(step, span, down);
 
-        let voters = reader.history.present().config().acceptors().len() as u8;
-        let mut result = result::of(&account, voters, Form::Brief, catalog);
-        let short = result::of(&account, voters, Form::Short, catalog);
+        let voters = reader.history.cluster().config().acceptors().len() as u8;
+        let mut result = result::of(&description, voters, Form::Brief, catalog);
+        let short = result::of(&description, voters, Form::Short, catalog);
         let short_result = if short == result { None } else { Some(short) };
         if let Mark::Message(Arrow { fate: Fate::Late, from, .. }) = mark {
             result = catalog.format(&UiText::plain("sequence.late").with("from", from).with("text", result));
@@ -171,7 +171,7 @@ impl Row {
             label: label::of_step(step, catalog),
             result,
             short_result,
-            tone: result::tone(&account),
+            tone: result::tone(&description),
         })
     }
 
@@ -235,7 +235,7 @@ impl Span {
 
 impl Arrow {
     fn of(message: &dyn AnyEnvelope, fate: Fate) -> Arrow {
-        Arrow { id: message.id(), from: message.from(), to: message.to(), sent: message.step(), fate }
+        Arrow { id: message.id(), from: message.from(), to: message.to(), sent: message.sent_in_step(), fate }
     }
 }
 
@@ -266,8 +266,8 @@ impl Mark {
 impl NodeEvent {
     pub fn of(event: &Event) -> NodeEvent {
         match event {
-            Event::Request(..) | Event::Read(..) | Event::Again(..) => NodeEvent::Client,
-            Event::Fire(..) => NodeEvent::Timer,
+            Event::Request(..) | Event::Read(..) | Event::Retry(..) => NodeEvent::Client,
+            Event::Timeout(..) => NodeEvent::Timer,
             Event::Crash(_) => NodeEvent::Crash,
             Event::Restart(_) => NodeEvent::Restart,
             _ => NodeEvent::Other,

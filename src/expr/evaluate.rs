@@ -9,7 +9,7 @@
 use super::suggestions::{names_of, unknown_field};
 use super::syntax::{Arithmetic, Expression, Function, Operation, State, Test};
 use super::value::Value;
-use super::{Past, fact_table, tokens};
+use super::{ExprMemory, fact_table, tokens};
 use crate::model::text::clip;
 use crate::model::{Diagnostic, Facts};
 use std::borrow::Cow;
@@ -29,7 +29,7 @@ const MAX_SHOWN: usize = 60;
 /// One evaluation of an expression.
 pub(super) struct Evaluation<'a> {
     facts: &'a Facts,
-    past: Option<&'a Past>,
+    past: Option<&'a ExprMemory>,
     /// The units of work spent so far.
     work: Cell<usize>,
     /// The strings that differed from a number only in their spelling, as `1.10` does from 1.1.
@@ -43,7 +43,7 @@ impl<'a> Evaluation<'a> {
         Evaluation { facts, past: None, work: Cell::new(0), near_misses: RefCell::default() }
     }
 
-    pub fn with_past(facts: &'a Facts, past: &'a Past) -> Evaluation<'a> {
+    pub fn with_past(facts: &'a Facts, past: &'a ExprMemory) -> Evaluation<'a> {
         Evaluation { past: Some(past), ..Evaluation::new(facts) }
     }
 
@@ -57,13 +57,13 @@ impl<'a> Evaluation<'a> {
         let value = self.evaluate(expression);
 
         match self.near_misses.take().into_iter().find(|text| has_number(source, text)) {
-            Some(text) => Err(Diagnostic::word("error.needs-quotes", &text)),
+            Some(text) => Err(Diagnostic::about_word("error.needs-quotes", &text)),
             None => value,
         }
     }
 
-    fn past(&self) -> Result<&'a Past, Diagnostic> {
-        self.past.ok_or_else(|| Diagnostic::plain("mission.unchained"))
+    fn past(&self) -> Result<&'a ExprMemory, Diagnostic> {
+        self.past.ok_or_else(|| Diagnostic::from_key("mission.unchained"))
     }
 
     pub fn evaluate(&self, expression: &Expression) -> Evaluated<'a> {
@@ -81,7 +81,7 @@ impl<'a> Evaluation<'a> {
                 let Some(facts) = facts else { return Ok(Value::Missing) };
 
                 let value = fact_table::lookup(facts, name, &arguments);
-                value.ok_or_else(|| Diagnostic::plain("error.call").with("word", *name))
+                value.ok_or_else(|| Diagnostic::from_key("error.call").with("word", *name))
             }
             Operation::Ever(index) => Ok(Value::Flag(self.past()?.has_held(*index, self.facts.step))),
             Operation::If(conditional) => {
@@ -145,7 +145,7 @@ impl<'a> Evaluation<'a> {
         }
 
         arithmetic(left, operator, right).ok_or_else(|| {
-            Diagnostic::word("error.reckon", operator.symbol())
+            Diagnostic::about_word("error.reckon", operator.symbol())
                 .with("one", brief(left))
                 .with("other", brief(right))
         })
@@ -174,7 +174,7 @@ impl<'a> Evaluation<'a> {
         if let Some(name) = key.text() {
             return self.field(container, name);
         }
-        Ok(key.whole().map_or(Value::Missing, |position| container.item(position)))
+        Ok(key.as_integer().map_or(Value::Missing, |position| container.item(position)))
     }
 
     /// Returns a field of a value. For a node or a message, a name that none of them can have is an error.
@@ -185,7 +185,7 @@ impl<'a> Evaluation<'a> {
             Value::Node(node) => node.field(name),
             Value::Message(message) => message.field(name),
             Value::List(_) | Value::Entries(_) if name == "length" => {
-                return Err(Diagnostic::plain("error.length"));
+                return Err(Diagnostic::from_key("error.length"));
             }
             _ => return Ok(value.field(name)),
         };
@@ -228,7 +228,7 @@ impl<'a> Evaluation<'a> {
 
     fn check_budget(&self) -> Result<(), Diagnostic> {
         if self.work.get() > MAX_WORK {
-            return Err(Diagnostic::plain("error.expression-work"));
+            return Err(Diagnostic::from_key("error.expression-work"));
         }
         Ok(())
     }
@@ -250,22 +250,22 @@ fn brief(value: &Value<'_>) -> String {
 /// Applies an arithmetic operator to numbers. Returns `None` if an operand is not a number or an integer result is
 /// undefined.
 fn arithmetic<'a>(left: &Value<'_>, operator: Arithmetic, right: &Value<'_>) -> Option<Value<'a>> {
-    match left.whole().zip(right.whole()) {
+    match left.as_integer().zip(right.as_integer()) {
         Some((left, right)) => integer_arithmetic(left, operator, right),
-        None => Some(Value::Fraction(float_arithmetic(left.number()?, operator, right.number()?))),
+        None => Some(Value::Float(float_arithmetic(left.number()?, operator, right.number()?))),
     }
 }
 
 /// Returns `None` after an overflow, or for `//` and `%` by zero.
 fn integer_arithmetic<'a>(left: i128, operator: Arithmetic, right: i128) -> Option<Value<'a>> {
     match operator {
-        Arithmetic::Add => left.checked_add(right).map(Value::Whole),
-        Arithmetic::Subtract => left.checked_sub(right).map(Value::Whole),
-        Arithmetic::Multiply => left.checked_mul(right).map(Value::Whole),
+        Arithmetic::Add => left.checked_add(right).map(Value::Integer),
+        Arithmetic::Subtract => left.checked_sub(right).map(Value::Integer),
+        Arithmetic::Multiply => left.checked_mul(right).map(Value::Integer),
         // As in Jinja, `/` gives a float even for integers.
-        Arithmetic::Divide => Some(Value::Fraction(left as f64 / right as f64)),
-        Arithmetic::WholeDivide => left.checked_div_euclid(right).map(Value::Whole),
-        Arithmetic::Remainder => left.checked_rem_euclid(right).map(Value::Whole),
+        Arithmetic::Divide => Some(Value::Float(left as f64 / right as f64)),
+        Arithmetic::WholeDivide => left.checked_div_euclid(right).map(Value::Integer),
+        Arithmetic::Remainder => left.checked_rem_euclid(right).map(Value::Integer),
     }
 }
 

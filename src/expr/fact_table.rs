@@ -16,52 +16,63 @@
 //! list, words in single quotes are the possible values, and a list in parentheses holds the arguments of a function.
 
 use super::value::Value;
-use crate::model::statistics::{availability, moved};
-use crate::model::{Datum, Distribution, Fact, FactName, Facts, Measured, NodeId, NodeSet, Profile, Reading};
+use crate::model::statistics::{availability, moved_key_count};
+use crate::model::{
+    Datum, Distribution, Fact, FactSignature, FactSource, Facts, Measurement, NodeId, NodeSet, Profile,
+};
 use std::collections::BTreeSet;
 
 /// Facts of every cluster. `n1` stands for all of `n1` to `n9`.
 pub static CLUSTER: &[Fact] = &[
     // The nodes and the network.
-    Fact::value("nodes", "list of node facts", |facts| Datum::Servers(NodeSet::full(facts.config.nodes))),
-    Fact::special("n1", "node facts"),
-    Fact::value("down", "list of nodes", |facts| facts.down().into()),
-    Fact::value("paused", "list of nodes", |facts| facts.paused().into()),
-    Fact::value("cuts", "number", |facts| facts.cuts.iter().flat_map(|cut| cut.iter()).count().into()),
-    Fact::value("cut_off", "list of nodes", cut_off_nodes),
-    Fact::value("quorum", "number", |facts| facts.quorum()),
-    Fact::special("messages", "list of messages"),
+    Fact::from_state("nodes", "list of node facts", |facts| {
+        Datum::NodesWithFacts(NodeSet::full(facts.config.nodes))
+    }),
+    Fact::from_evaluator("n1", "node facts"),
+    Fact::from_state("down", "list of nodes", |facts| facts.down().into()),
+    Fact::from_state("paused", "list of nodes", |facts| facts.paused().into()),
+    Fact::from_state("cuts", "number", |facts| {
+        facts.cut_links.iter().flat_map(|cut| cut.iter()).count().into()
+    }),
+    Fact::from_state("cut_off", "list of nodes", cut_off_nodes),
+    Fact::from_state("quorum", "number", |facts| facts.quorum()),
+    Fact::from_evaluator("messages", "list of messages"),
     // What clients have seen. `told` holds the commands that were acknowledged to them.
-    Fact::value("told", "list of texts", acknowledged_commands),
-    Fact::value("clients", "list of requests", |facts| facts.clients.facts()),
-    Fact::value("linearizable", "true or false or none", |facts| facts.clients.linearizable().into()),
+    Fact::from_state("told", "list of texts", acknowledged_commands),
+    Fact::from_state("clients", "list of requests", |facts| facts.clients.to_datum()),
+    Fact::from_state("linearizable", "true or false or none", |facts| facts.clients.linearizable().into()),
     // The guarantees, the rules of the protocol that nodes have followed, and the injected bugs (`broken`).
-    Fact::value("violated", "list of guarantees", violated_guarantees),
-    Fact::value("rules", "list of rules", rules_applied),
-    Fact::value("last_rules", "list of rules", |facts| list(facts.last_rules.iter().map(|rule| rule.name))),
-    Fact::value("broken", "list of breakages", |facts| list(facts.broken.iter().map(|bug| bug.name))),
+    Fact::from_state("violated", "list of guarantees", violated_guarantees),
+    Fact::from_state("rules", "list of rules", rules_applied),
+    Fact::from_state("last_rules", "list of rules", |facts| {
+        list(facts.last_rules.iter().map(|rule| rule.name))
+    }),
+    Fact::from_state("broken", "list of breakages", |facts| {
+        list(facts.injected_bugs.iter().map(|bug| bug.name))
+    }),
     // The counters and the clock of the run.
-    Fact::value("sent", "number", |facts| facts.sent.into()),
-    Fact::value("delays", "number", |facts| facts.delays.into()),
-    Fact::value("step", "number", |facts| facts.step.into()),
-    Fact::value("time", "milliseconds", |facts| facts.time.into()),
+    Fact::from_state("sent", "number", |facts| facts.sent_count.into()),
+    Fact::from_state("delays", "number", |facts| facts.message_delays.into()),
+    Fact::from_state("step", "number", |facts| facts.step.into()),
+    Fact::from_state("time", "milliseconds", |facts| facts.time.into()),
     // Other runs.
-    Fact::special("twin", "all facts of a second run"),
-    Fact::special("measured", "what a lesson has measured"),
+    Fact::from_evaluator("twin", "all facts of a second run"),
+    Fact::from_evaluator("measured", "what a lesson has measured"),
     // Formulas, which do not depend on the state.
-    Fact::special("availability", "(nodes, probability) probability"),
-    Fact::special("moved", "(groups, groups, 'modulo' or 'ring') number"),
+    Fact::from_evaluator("availability", "(nodes, probability) probability"),
+    Fact::from_evaluator("moved", "(groups, groups, 'modulo' or 'ring') number"),
 ];
 
 /// The nodes whose intact two-way links do not connect them with a majority. Crashes make no difference.
 fn cut_off_nodes(facts: &Facts) -> Datum {
     let voters = facts.config.acceptors();
-    let is_cut = |from: NodeId, to: NodeId| facts.cuts.get(from.index()).is_some_and(|cut| cut.contains(to));
+    let is_cut =
+        |from: NodeId, to: NodeId| facts.cut_links.get(from.index()).is_some_and(|cut| cut.contains(to));
     let linked_count =
         |node: NodeId| voters.iter().filter(|other| !is_cut(node, *other) && !is_cut(*other, node)).count();
 
     let cut_off: NodeSet =
-        facts.config.all().filter(|node| linked_count(*node) < voters.majority()).collect();
+        facts.config.node_ids().filter(|node| linked_count(*node) < voters.majority_size()).collect();
     cut_off.into()
 }
 
@@ -78,7 +89,7 @@ fn violated_guarantees(facts: &Facts) -> Datum {
 
 /// The rules that some node has followed in this run. The history has one bit for each rule of the protocol.
 fn rules_applied(facts: &Facts) -> Datum {
-    let applied_bits = facts.safety().rules;
+    let applied_bits = facts.safety().applied_rules;
     let mut names = Vec::new();
     for (index, rule) in facts.profile.rules.iter().enumerate() {
         if applied_bits & (1 << index) != 0 {
@@ -93,58 +104,58 @@ fn list<T: Into<Datum>>(items: impl IntoIterator<Item = T>) -> Datum {
 }
 
 /// The facts that every node has.
-pub static NODE: &[FactName] = &[
-    FactName::new("id", "node"),
-    FactName::new("up", "true or false"),
-    FactName::new("timers", "list of timers"),
+pub static NODE: &[FactSignature] = &[
+    FactSignature::new("id", "node"),
+    FactSignature::new("up", "true or false"),
+    FactSignature::new("timers", "list of timers"),
 ];
 
 /// The facts that every message has.
-pub static MESSAGE: &[FactName] = &[
-    FactName::new("id", "number"),
-    FactName::new("kind", "text"),
-    FactName::new("type", "text"),
-    FactName::new("from", "node"),
-    FactName::new("to", "node"),
-    FactName::new("held", "true or false"),
+pub static MESSAGE: &[FactSignature] = &[
+    FactSignature::new("id", "number"),
+    FactSignature::new("kind", "text"),
+    FactSignature::new("type", "text"),
+    FactSignature::new("from", "node"),
+    FactSignature::new("to", "node"),
+    FactSignature::new("held", "true or false"),
 ];
 
 /// Fields of log entries, ballots, proposers, requests and measurements.
-pub static PARTS: &[FactName] = &[
+pub static PARTS: &[FactSignature] = &[
     // A request of a client.
-    FactName::new("node", "node"),
-    FactName::new("text", "text"),
-    FactName::new("asked", "milliseconds"),
-    FactName::new("latency", "milliseconds or none"),
-    FactName::new("answer", "what the key holds, or none"),
-    FactName::new("state", "'waiting', 'told', 'refused' or 'unknown'"),
+    FactSignature::new("node", "node"),
+    FactSignature::new("text", "text"),
+    FactSignature::new("asked", "milliseconds"),
+    FactSignature::new("latency", "milliseconds or none"),
+    FactSignature::new("answer", "what the key holds, or none"),
+    FactSignature::new("state", "'waiting', 'told', 'refused' or 'unknown'"),
     // A log entry.
-    FactName::new("term", "number"),
-    FactName::new("index", "number"),
-    FactName::new("slot", "number"),
-    FactName::new("command", "text or none"),
+    FactSignature::new("term", "number"),
+    FactSignature::new("index", "number"),
+    FactSignature::new("slot", "number"),
+    FactSignature::new("command", "text or none"),
     // A ballot.
-    FactName::new("round", "number"),
-    FactName::new("proposer", "node"),
+    FactSignature::new("round", "number"),
+    FactSignature::new("proposer", "node"),
     // A proposer. Its `wish` is the value that its client has requested.
-    FactName::new("phase", "'prepare', 'propose', 'lead' or 'done'"),
-    FactName::new("ballot", "ballot"),
-    FactName::new("value", "text"),
-    FactName::new("wish", "text"),
+    FactSignature::new("phase", "'prepare', 'propose', 'lead' or 'done'"),
+    FactSignature::new("ballot", "ballot"),
+    FactSignature::new("value", "text"),
+    FactSignature::new("wish", "text"),
     // More fields of a request.
-    FactName::new("mode", "text"),
-    FactName::new("told", "milliseconds"),
-    FactName::new("number", "number"),
-    FactName::new("stale", "true or false"),
+    FactSignature::new("mode", "text"),
+    FactSignature::new("told", "milliseconds"),
+    FactSignature::new("number", "number"),
+    FactSignature::new("stale", "true or false"),
     // A period of leadership.
-    FactName::new("since", "milliseconds"),
-    FactName::new("until", "milliseconds or none"),
+    FactSignature::new("since", "milliseconds"),
+    FactSignature::new("until", "milliseconds or none"),
     // A measurement: the number of values, their minimum, median, 99th percentile and maximum.
-    FactName::new("count", "number"),
-    FactName::new("least", "number"),
-    FactName::new("median", "number"),
-    FactName::new("p99", "number"),
-    FactName::new("most", "number"),
+    FactSignature::new("count", "number"),
+    FactSignature::new("least", "number"),
+    FactSignature::new("median", "number"),
+    FactSignature::new("p99", "number"),
+    FactSignature::new("most", "number"),
 ];
 
 /// A name that the screen shows for a node's field. Expressions accept it too.
@@ -201,18 +212,18 @@ fn is_camel_case_of(name: &str, field: &str) -> bool {
 }
 
 /// Iterates over the cluster facts of a protocol.
-pub fn cluster(profile: &Profile) -> impl Iterator<Item = FactName> + Clone {
-    CLUSTER.iter().chain(profile.facts).map(|fact| fact.name)
+pub fn cluster(profile: &Profile) -> impl Iterator<Item = FactSignature> + Clone {
+    CLUSTER.iter().chain(profile.facts).map(|fact| fact.signature)
 }
 
 /// Iterates over the node facts of a protocol.
-pub fn node(profile: &Profile) -> impl Iterator<Item = FactName> + Clone {
-    let protocol_facts = profile.node_facts().map(|field| FactName::new(field.name, field.kind));
+pub fn node(profile: &Profile) -> impl Iterator<Item = FactSignature> + Clone {
+    let protocol_facts = profile.fact_fields().map(|field| FactSignature::new(field.name, field.fact_type));
     NODE.iter().copied().chain(protocol_facts)
 }
 
 /// Iterates over the message facts of a protocol.
-pub fn message(profile: &Profile) -> impl Iterator<Item = FactName> + Clone {
+pub fn message(profile: &Profile) -> impl Iterator<Item = FactSignature> + Clone {
     MESSAGE.iter().chain(profile.message_fields).copied()
 }
 
@@ -228,20 +239,20 @@ pub fn parts(field: &str) -> &'static [&'static str] {
 /// Returns the value of a fact with these arguments, or `None` if the name or the arguments are invalid.
 pub fn lookup<'a>(facts: &'a Facts, name: &str, arguments: &[Value<'a>]) -> Option<Value<'a>> {
     let mut definitions = CLUSTER.iter().chain(facts.profile.facts);
-    let fact = definitions.find(|definition| definition.name.name == name);
-    let datum = match fact.map(|fact| &fact.read) {
-        Some(Reading::Value(read)) => read(facts),
-        Some(Reading::Outcome(read)) => read(facts.safety()),
-        Some(Reading::Call(read)) => {
+    let fact = definitions.find(|definition| definition.signature.name == name);
+    let datum = match fact.map(|fact| &fact.source) {
+        Some(FactSource::State(read)) => read(facts),
+        Some(FactSource::SafetyHistory(read)) => read(facts.safety()),
+        Some(FactSource::Call(read)) => {
             let [argument] = arguments else { return None };
             read(facts, &as_datum(argument)?)?
         }
-        Some(Reading::Special) | None => return lookup_special(facts, name, arguments),
+        Some(FactSource::Evaluator) | None => return lookup_special(facts, name, arguments),
     };
 
     match datum {
         // The datum has only the ids, but an expression may then read the nodes' fields.
-        Datum::Servers(ids) => {
+        Datum::NodesWithFacts(ids) => {
             let nodes = ids.iter().filter_map(|id| facts.node(id));
             Some(Value::List(nodes.map(Value::Node).collect()))
         }
@@ -258,7 +269,7 @@ fn as_datum(argument: &Value<'_>) -> Option<Datum> {
 }
 
 fn as_count(argument: &Value<'_>) -> Option<u64> {
-    u64::try_from(argument.whole()?).ok()
+    u64::try_from(argument.as_integer()?).ok()
 }
 
 /// Looks up a node, or a fact whose value is not a [`Datum`].
@@ -267,15 +278,15 @@ fn lookup_special<'a>(facts: &'a Facts, name: &str, arguments: &[Value<'a>]) -> 
         ("messages", _) => Value::List(facts.messages.iter().map(Value::Message).collect()),
         ("measured", _) => {
             let records =
-                facts.measured.iter().map(|measured| (measured.id.clone(), measurement_record(measured)));
+                facts.measurements.iter().map(|measured| (measured.id.clone(), measurement_record(measured)));
             Value::record(records)
         }
         ("availability", [nodes, probability_down]) => {
-            Value::Fraction(availability(as_count(nodes)?, probability_down.number()?)?)
+            Value::Float(availability(as_count(nodes)?, probability_down.number()?)?)
         }
-        ("moved", [old_groups, new_groups, scheme]) => {
-            Value::Whole(moved(as_count(old_groups)?, as_count(new_groups)?, scheme.text()?)?.into())
-        }
+        ("moved", [old_groups, new_groups, scheme]) => Value::Integer(
+            moved_key_count(as_count(old_groups)?, as_count(new_groups)?, scheme.text()?)?.into(),
+        ),
         _ => {
             let id = name.parse().ok()?;
             facts.node(id).map_or(Value::Missing, Value::Node)
@@ -286,8 +297,8 @@ fn lookup_special<'a>(facts: &'a Facts, name: &str, arguments: &[Value<'a>]) -> 
 
 /// Builds the record behind `measured.ID.median`, or `measured.ID.majority.median` if there are several
 /// variants.
-fn measurement_record(measured: &Measured) -> Value<'static> {
-    let distributions = measured.spreads.as_slice();
+fn measurement_record(measured: &Measurement) -> Value<'static> {
+    let distributions = measured.distributions.as_slice();
     match distributions {
         [only] if only.name.is_empty() => distribution_record(only),
         variants => {
@@ -297,10 +308,10 @@ fn measurement_record(measured: &Measured) -> Value<'static> {
 }
 
 fn distribution_record(distribution: &Distribution) -> Value<'static> {
-    let [least, median, p99, most] = match distribution.ranks {
+    let [least, median, p99, most] = match distribution.quantiles {
         Some(ranks) => ranks.map(Value::from),
         None => [const { Value::Nothing }; 4],
     };
-    let count = Value::Whole(distribution.count as i128);
+    let count = Value::Integer(distribution.count as i128);
     Value::record([("count", count), ("least", least), ("median", median), ("p99", p99), ("most", most)])
 }

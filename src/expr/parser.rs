@@ -24,7 +24,7 @@ use super::syntax::{
 };
 use super::value::Value;
 use super::{MAX_TOKENS, fact_table};
-use crate::model::{Diagnostic, FactName, NodeId, Profile, text};
+use crate::model::{Diagnostic, FactSignature, NodeId, Profile, text};
 use std::collections::BTreeSet;
 
 /// The maximum nesting depth, well within a thread's stack size.
@@ -48,7 +48,7 @@ type Parsed<T = Expression> = Result<T, Diagnostic>;
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Scope {
     State,
-    /// Also the [past](super::Past), with `before` and `ever`.
+    /// Also the [past](super::ExprMemory), with `before` and `ever`.
     Stretch,
 }
 
@@ -69,7 +69,7 @@ pub fn parse(
 ) -> Parsed<Tree> {
     let tokens = tokens(text);
     if tokens.len() > MAX_TOKENS {
-        return Err(Diagnostic::plain("error.expression-tokens").with("most", MAX_TOKENS));
+        return Err(Diagnostic::from_key("error.expression-tokens").with("most", MAX_TOKENS));
     }
 
     let mut parser =
@@ -101,7 +101,7 @@ impl<'t> Parser<'t> {
         let start = self.position;
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return Err(Diagnostic::plain("error.expression-deep").with("most", MAX_DEPTH));
+            return Err(Diagnostic::from_key("error.expression-deep").with("most", MAX_DEPTH));
         }
 
         let mut expression = self.parse_chain(LOWEST_LEVEL)?;
@@ -147,7 +147,7 @@ impl<'t> Parser<'t> {
         // A comparison with `none` is always false, so the user must have meant `is none`.
         let is_comparison = level == COMPARISON_LEVEL && !matches!(first_operator, "in" | "not in");
         if is_comparison && let Some(none) = operands.iter().find(|operand| operand.is_none_literal()) {
-            return Err(Diagnostic::plain("error.compare-none").at(none.span.start));
+            return Err(Diagnostic::from_key("error.compare-none").at_column(none.span.start));
         }
         Ok(self.spanned(start, Operation::chain(level, operands, operators)))
     }
@@ -183,7 +183,7 @@ impl<'t> Parser<'t> {
         let token = self.next_token()?;
         // The second bar of `||` stands where the name of a filter should be.
         if token.text == "|" {
-            return Err(Diagnostic { nearest: Some("or".into()), ..error_at(token, "error.filter") });
+            return Err(Diagnostic { suggestion: Some("or".into()), ..error_at(token, "error.filter") });
         }
         let name = lookup_name(&[&FILTERS[..], &ITEM_FILTERS].concat(), token, "error.filter")?;
 
@@ -228,7 +228,7 @@ impl<'t> Parser<'t> {
             return self.parse_path();
         }
 
-        let zero = Expression { operation: Operation::Constant(Value::Whole(0)), ..Expression::omitted() };
+        let zero = Expression { operation: Operation::Constant(Value::Integer(0)), ..Expression::omitted() };
         let operands = vec![zero, self.parse_signed()?];
         Ok(self.spanned(start, Operation::Arithmetic { operands, operators: vec![Arithmetic::Subtract] }))
     }
@@ -300,7 +300,7 @@ impl<'t> Parser<'t> {
                 Operation::Ever(self.watched.len() - 1)
             }
             ")" | "]" | "}" | "or" | "and" | "not" | "in" | "is" | "if" | "else" => {
-                return Err(Diagnostic::plain("error.value").at(token.at));
+                return Err(Diagnostic::from_key("error.value").at_column(token.at));
             }
             text => match text.chars().next().unwrap_or_default() {
                 quote @ ('\'' | '"') => Operation::Constant(string_literal(token, quote)?),
@@ -343,11 +343,11 @@ impl<'t> Parser<'t> {
             return Ok(Operation::Fact { state, name: node.name(), arguments: Vec::new() });
         }
 
-        let looks_like_node = token.text.strip_prefix('n').and_then(text::number).is_some();
+        let looks_like_node = token.text.strip_prefix('n').and_then(text::parse_number).is_some();
         if looks_like_node {
             Err(error_at(token, "error.node").with("last", NodeId::all(self.nodes).next_back()))
         } else {
-            Err(self.unknown_fact(token.text).at(token.at))
+            Err(self.unknown_fact(token.text).at_column(token.at))
         }
     }
 
@@ -365,25 +365,25 @@ impl<'t> Parser<'t> {
         let token_before = self.position.checked_sub(2).map_or("", |index| self.tokens[index].text);
         let is_compared = matches!(token_before, "==" | "!=");
         let quoted = format!("'{name}'");
-        let is_field_value = fact_table::node(self.profile).any(|field| field.kind.contains(&quoted));
+        let is_field_value = fact_table::node(self.profile).any(|field| field.fact_type.contains(&quoted));
         let is_guarantee = self.profile.guarantees.iter().any(|guarantee| guarantee.id == name);
         if is_guarantee || (is_field_value && is_compared) {
-            return Diagnostic::word("error.fact-or-text", name);
+            return Diagnostic::about_word("error.fact-or-text", name);
         }
 
         // It may be a function of another language, as in `len(leaders)`.
         let functions = fact_table::cluster(self.profile).filter(is_function);
         if self.peek() == "(" && text::nearest(name, names_of(functions)).is_none() {
-            return Diagnostic::word("error.function", name);
+            return Diagnostic::about_word("error.function", name);
         }
 
         // It may be a field without its node.
         let error = unknown_name(name, names_of(cluster_facts(self.profile)));
         let node_fields = names_of(fact_table::node(self.profile));
-        if error.nearest.is_none() && fact_table::field_named(name, &node_fields).is_some() {
+        if error.suggestion.is_none() && fact_table::field_named(name, &node_fields).is_some() {
             return Diagnostic {
-                nearest: Some(format!("n1.{name}")),
-                ..Diagnostic::word("error.fact", name)
+                suggestion: Some(format!("n1.{name}")),
+                ..Diagnostic::about_word("error.fact", name)
             };
         }
         error
@@ -486,7 +486,7 @@ impl<'t> Parser<'t> {
     fn unexpected_token(&self) -> Diagnostic {
         let Some(token) = self.tokens.get(self.position) else {
             let end = self.tokens.last().map_or(0, Token::end);
-            return Diagnostic::plain("error.value").at(end);
+            return Diagnostic::from_key("error.value").at_column(end);
         };
 
         let key = match token.text {
@@ -499,13 +499,13 @@ impl<'t> Parser<'t> {
 }
 
 /// The facts of the cluster, except for the nodes and the twin, which have their own syntax.
-fn cluster_facts(profile: &'static Profile) -> impl Iterator<Item = FactName> {
+fn cluster_facts(profile: &'static Profile) -> impl Iterator<Item = FactSignature> {
     fact_table::cluster(profile).filter(|fact| !matches!(fact.name, "n1" | "twin"))
 }
 
 /// Whether a fact takes arguments. Its type then begins with their list.
-fn is_function(fact: &FactName) -> bool {
-    fact.kind.starts_with('(')
+fn is_function(fact: &FactSignature) -> bool {
+    fact.fact_type.starts_with('(')
 }
 
 /// The test that a token names, or an error that suggests one of the [`TESTS`].
@@ -524,9 +524,9 @@ fn string_literal(token: Token<'_>, quote: char) -> Parsed<Value<'static>> {
 
 fn number_literal(token: Token<'_>) -> Parsed<Value<'static>> {
     if let Ok(integer) = token.text.parse() {
-        return Ok(Value::Whole(integer));
+        return Ok(Value::Integer(integer));
     }
-    token.text.parse().map(Value::Fraction).map_err(|_| error_at(token, "error.expression"))
+    token.text.parse().map(Value::Float).map_err(|_| error_at(token, "error.expression"))
 }
 
 /// Checks the arguments of a filter that is not given a field.
@@ -583,7 +583,8 @@ fn resolve_field<'t>(name: Token<'t>, known: &[&'static str]) -> Parsed<&'t str>
     if known.is_empty() {
         return Ok(name.text);
     }
-    fact_table::field_named(name.text, known).ok_or_else(|| unknown_field(name.text, known).at(name.at))
+    fact_table::field_named(name.text, known)
+        .ok_or_else(|| unknown_field(name.text, known).at_column(name.at))
 }
 
 /// Looks a token up among the `known` names. Otherwise returns the error with this catalog key.
@@ -593,7 +594,7 @@ fn lookup_name(known: &[&'static str], token: Token<'_>, key: &'static str) -> P
     }
 
     let error = error_at(token, key);
-    if error.nearest.is_some() { Err(error) } else { Err(error.nearest_or_all(token.text, known)) }
+    if error.suggestion.is_some() { Err(error) } else { Err(error.suggest_or_list(token.text, known)) }
 }
 
 /// An error about a token. For `&&` and `!` from other languages, it suggests `and` and `not`.
@@ -603,5 +604,8 @@ fn error_at(token: Token<'_>, key: &'static str) -> Diagnostic {
         "!" => Some("not"),
         _ => None,
     };
-    Diagnostic { nearest: keyword.map(String::from), ..Diagnostic::word(key, token.text).at(token.at) }
+    Diagnostic {
+        suggestion: keyword.map(String::from),
+        ..Diagnostic::about_word(key, token.text).at_column(token.at)
+    }
 }

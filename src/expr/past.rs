@@ -10,16 +10,16 @@ use std::sync::Arc;
 
 /// What one expression remembers of a stretch of a run.
 #[derive(Clone, Debug)]
-pub(crate) struct Past {
+pub(crate) struct ExprMemory {
     /// The state in which the stretch began.
     pub(super) before: Arc<Facts>,
     /// For each `ever`, the step at which its condition first held.
     first_held: Vec<Option<u64>>,
 }
 
-impl Past {
-    pub fn begin(expression: &CompiledExpr, before: &Arc<Facts>) -> Past {
-        Past { before: before.clone(), first_held: vec![None; expression.watched.len()] }
+impl ExprMemory {
+    pub fn begin(expression: &CompiledExpr, before: &Arc<Facts>) -> ExprMemory {
+        ExprMemory { before: before.clone(), first_held: vec![None; expression.watched.len()] }
     }
 
     /// Takes note of the next state of the stretch.

@@ -1,10 +1,10 @@
 //! Errors about unknown names in an expression, each with a suggestion of what the user may have meant.
 
 use super::fact_table;
-use crate::model::{Diagnostic, FactName};
+use crate::model::{Diagnostic, FactSignature};
 
 /// The names of these facts, without their types.
-pub(super) fn names_of(facts: impl Iterator<Item = FactName>) -> Vec<&'static str> {
+pub(super) fn names_of(facts: impl Iterator<Item = FactSignature>) -> Vec<&'static str> {
     facts.map(|fact| fact.name).collect()
 }
 
@@ -24,7 +24,7 @@ pub(super) fn unknown_field(name: &str, known: &[&'static str]) -> Diagnostic {
 
     // The user may instead have misspelled the name that traces use.
     let by_stored_name = unknown_name(name, known.to_vec());
-    if by_shown_name.nearest.is_none() && by_stored_name.nearest.is_some() {
+    if by_shown_name.suggestion.is_none() && by_stored_name.suggestion.is_some() {
         by_stored_name
     } else {
         by_shown_name
@@ -35,7 +35,7 @@ pub(super) fn unknown_field(name: &str, known: &[&'static str]) -> Diagnostic {
 pub(super) fn unknown_name(name: &str, known: Vec<&str>) -> Diagnostic {
     // No fact begins with a capital letter, but many commands do, so this may be a string without its quotes.
     if name.starts_with(|ch: char| ch.is_ascii_uppercase()) {
-        return Diagnostic::word("error.fact-or-text", name).nearest(name, known);
+        return Diagnostic::about_word("error.fact-or-text", name).suggest_nearest(name, known);
     }
-    Diagnostic::word("error.fact", name).nearest_or_all(name, &known)
+    Diagnostic::about_word("error.fact", name).suggest_or_list(name, &known)
 }

@@ -105,7 +105,7 @@ pub(super) enum State {
     Present,
     /// That of the run that this one is compared with.
     Twin,
-    /// The first of the [past](super::Past).
+    /// The first of the [past](super::ExprMemory).
     Before,
 }
 

@@ -3,7 +3,7 @@
 //! Input methods and word processors produce such characters. Each character of the result remembers its original
 //! column, so that an error can point into the text as it was typed.
 
-use crate::model::lookalike::{Rewritten, fold_char, unfold};
+use crate::model::lookalike::{Rewritten, fold_char, fold_keeping_column};
 
 /// The period that a Chinese input method puts at the end of a sentence.
 const CHINESE_PERIOD: char = '。';
@@ -26,7 +26,7 @@ pub(super) fn tidy(text: &str) -> Rewritten {
         if matches!(fold_char(ch), '\'' | '"') {
             rest = copy_string((ch, column), rest, &mut tidied);
         } else {
-            let replacement = unfold((ch, column));
+            let replacement = fold_keeping_column((ch, column));
             tidied.extend(replacement.map(|(ch, column)| (ch.to_ascii_lowercase(), column)));
         }
     }

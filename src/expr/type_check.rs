@@ -20,7 +20,7 @@ use super::fact_table;
 use super::suggestions::names_of;
 use super::syntax::{Expression, Function, Operation, Test};
 use super::value::Value;
-use crate::model::{Ballot, Diagnostic, FactName, MAX_NODES, NodeId, Profile};
+use crate::model::{Ballot, Diagnostic, FactSignature, MAX_NODES, NodeId, Profile};
 
 /// A string literal that cannot be checked, because it is compared with free text.
 pub(super) struct UncheckedLiteral {
@@ -117,8 +117,9 @@ impl Checker {
             Operation::Constant(Value::Text(text)) if depth >= 0 => {
                 // The content begins after the opening quote.
                 let offset = expression.span.start + 1;
-                let outcome =
-                    expected.check_string(text, depth, self.profile).map_err(|error| error.at(offset))?;
+                let outcome = expected
+                    .check_string(text, depth, self.profile)
+                    .map_err(|error| error.at_column(offset))?;
                 if outcome == Admitted::AsFreeText {
                     self.unchecked.push(UncheckedLiteral { offset, text: text.to_string() });
                 }
@@ -182,7 +183,7 @@ impl ValueType {
             return ValueType::parse("node facts");
         }
         let fact = fact_table::cluster(profile).find(|fact| fact.name == name);
-        fact.map_or(ValueType::UNKNOWN, |fact| ValueType::parse(fact.kind))
+        fact.map_or(ValueType::UNKNOWN, |fact| ValueType::parse(fact.fact_type))
     }
 
     fn of_call(function: Function, arguments: &[Expression], profile: &'static Profile) -> ValueType {
@@ -246,11 +247,11 @@ impl ValueType {
         let fields = self.fields(profile);
         let stored_name = fact_table::field_named(name, &names_of(fields.iter().copied()));
         let field = fields.iter().find(|field| Some(field.name) == stored_name);
-        field.map_or(ValueType::UNKNOWN, |field| ValueType::parse(field.kind))
+        field.map_or(ValueType::UNKNOWN, |field| ValueType::parse(field.fact_type))
     }
 
     /// The fields that a value of this type can have.
-    fn fields(self, profile: &'static Profile) -> Vec<FactName> {
+    fn fields(self, profile: &'static Profile) -> Vec<FactSignature> {
         match self.kind {
             "messages" => fact_table::message(profile).collect(),
             "node facts" => fact_table::node(profile).collect(),
@@ -264,10 +265,10 @@ impl ValueType {
     /// Checks a string that is compared with the values `depth` lists deep in this type. Fails if it never matches.
     fn check_string(self, text: &str, depth: i32, profile: &'static Profile) -> Result<Admitted, Diagnostic> {
         if self.list_depth > depth {
-            return Err(Diagnostic::word("error.text-and-list", text));
+            return Err(Diagnostic::about_word("error.text-and-list", text));
         }
         if matches!(self.kind, "number" | "numbers" | "milliseconds" | "true or false") {
-            return Err(Diagnostic::word("error.no-text", text));
+            return Err(Diagnostic::about_word("error.no-text", text));
         }
 
         // One level below the strings are their substrings, as in `'lead' in n1.role`.
@@ -286,7 +287,9 @@ impl ValueType {
         };
         if !can_match {
             // The list can be long, so the closest match is suggested as well.
-            return Err(Diagnostic::word("error.never", text).all(&possible).nearest(text, possible));
+            return Err(Diagnostic::about_word("error.never", text)
+                .list_valid(&possible)
+                .suggest_nearest(text, possible));
         }
         Ok(Admitted::AsKnownValue)
     }
@@ -300,9 +303,9 @@ impl ValueType {
             "rules" => profile.rules.iter().map(|rule| rule.name).collect(),
             "breakages" => profile.bugs().map(|bug| bug.name).collect(),
             "timers" => profile.timers.iter().map(|timer| timer.name).collect(),
-            "kinds" => profile.kinds.iter().map(|kind| kind.line).collect(),
-            "types" => profile.kinds.iter().map(|kind| kind.trace).collect(),
-            "ways to read" => profile.reads.to_vec(),
+            "kinds" => profile.message_kinds.iter().map(|kind| kind.script_name).collect(),
+            "types" => profile.message_kinds.iter().map(|kind| kind.trace_name).collect(),
+            "ways to read" => profile.read_modes.to_vec(),
             // Other types list their values in quotes, as in `'read' or 'write'`.
             kind => quoted_parts(kind),
         }

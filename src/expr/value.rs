@@ -5,7 +5,7 @@
 
 use crate::model::facts::NodeFacts;
 use crate::model::text::join;
-use crate::model::{AnyInFlight, Ballot, Datum, Entries, NOTHING, NodeId};
+use crate::model::{ABSENT_TEXT, AnyInFlight, Ballot, Datum, Entries, NodeId};
 use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
@@ -20,11 +20,11 @@ pub enum Value<'a> {
     /// A boolean.
     Flag(bool),
     /// An integer.
-    Whole(i128),
+    Integer(i128),
     /// A floating-point number.
-    Fraction(f64),
+    Float(f64),
     /// A keyword defined by the program, such as a role or a node name.
-    Word(&'static str),
+    Keyword(&'static str),
     /// A string.
     Text(Arc<str>),
     /// A Paxos ballot.
@@ -60,9 +60,9 @@ impl<'a> Value<'a> {
     pub fn is_true(&self) -> bool {
         match self {
             Value::Flag(flag) => *flag,
-            Value::Whole(number) => *number != 0,
-            Value::Fraction(number) => *number != 0.0,
-            Value::Word(_) | Value::Text(_) => self.text() != Some(""),
+            Value::Integer(number) => *number != 0,
+            Value::Float(number) => *number != 0.0,
+            Value::Keyword(_) | Value::Text(_) => self.text() != Some(""),
             Value::Ballot(_) | Value::Node(_) | Value::Message(_) => true,
             _ => self.count() != Some(0),
         }
@@ -76,17 +76,17 @@ impl<'a> Value<'a> {
     /// Returns the value as a string, if it is one.
     pub fn text(&self) -> Option<&str> {
         match self {
-            Value::Word(word) => Some(word),
+            Value::Keyword(word) => Some(word),
             Value::Text(text) => Some(text),
             _ => None,
         }
     }
 
     /// Returns the value as an integer. `true` is 1 and `false` is 0.
-    pub fn whole(&self) -> Option<i128> {
+    pub fn as_integer(&self) -> Option<i128> {
         match self {
             Value::Flag(flag) => Some((*flag).into()),
-            Value::Whole(number) => Some(*number),
+            Value::Integer(number) => Some(*number),
             _ => None,
         }
     }
@@ -94,8 +94,8 @@ impl<'a> Value<'a> {
     /// Returns any numeric value as a float.
     pub fn number(&self) -> Option<f64> {
         match self {
-            Value::Fraction(number) => Some(*number),
-            _ => self.whole().map(|integer| integer as f64),
+            Value::Float(number) => Some(*number),
+            _ => self.as_integer().map(|integer| integer as f64),
         }
     }
 
@@ -131,7 +131,7 @@ impl<'a> Value<'a> {
         let items = match self {
             Value::List(items) => return Cow::Borrowed(items),
             Value::Entries(entries) => {
-                entries.to_vec().iter().map(|(index, entry)| entry.fact(*index).into()).collect()
+                entries.to_vec().iter().map(|(index, entry)| entry.to_datum(*index).into()).collect()
             }
             Value::Record(fields) => fields.iter().map(|(name, _)| Value::from(&**name)).collect(),
             _ => self.text().unwrap_or_default().chars().map(Value::from_char).collect(),
@@ -164,9 +164,9 @@ impl<'a> Value<'a> {
         let item = match self {
             // A log can be long, so only the requested entry is converted.
             Value::Entries(entries) => {
-                let first_index = entries.after() + 1;
+                let first_index = entries.prev_index() + 1;
                 let index = first_index.saturating_add(position as u64);
-                entries.entry(index).map(|entry| entry.fact(index).into())
+                entries.entry(index).map(|entry| entry.to_datum(index).into())
             }
             _ => self.items().get(position).cloned(),
         };
@@ -180,8 +180,8 @@ impl<'a> Value<'a> {
                 let field = fields.iter().find(|(field_name, _)| field_name == name);
                 field.map_or(Value::Missing, |(_, value)| value.clone())
             }
-            (Value::Ballot(ballot), "round") => Value::Whole(ballot.round.into()),
-            (Value::Ballot(ballot), "proposer") => Value::Word(ballot.proposer.name()),
+            (Value::Ballot(ballot), "round") => Value::Integer(ballot.round.into()),
+            (Value::Ballot(ballot), "proposer") => Value::Keyword(ballot.proposer.name()),
             _ => Value::Missing,
         }
     }
@@ -190,13 +190,13 @@ impl<'a> Value<'a> {
     /// numeric.
     pub fn rounded(&self, to_whole: bool, digits: i128) -> Option<Value<'a>> {
         match self {
-            Value::Fraction(number) if to_whole => Some(Value::Whole(*number as i128)),
-            Value::Fraction(number) => {
+            Value::Float(number) if to_whole => Some(Value::Integer(*number as i128)),
+            Value::Float(number) => {
                 let scale = 10_f64.powi(i32::try_from(digits).ok()?);
-                Some(Value::Fraction((scale * number).round() / scale))
+                Some(Value::Float((scale * number).round() / scale))
             }
-            Value::Word(_) | Value::Text(_) => self.text()?.parse().ok().map(Value::Whole),
-            _ => self.whole().map(Value::Whole),
+            Value::Keyword(_) | Value::Text(_) => self.text()?.parse().ok().map(Value::Integer),
+            _ => self.as_integer().map(Value::Integer),
         }
     }
 }
@@ -206,11 +206,11 @@ impl From<Datum> for Value<'_> {
         match datum {
             Datum::Nothing => Value::Nothing,
             Datum::Flag(flag) => Value::Flag(flag),
-            Datum::Number(number) => Value::Whole(number.into()),
-            Datum::Negative(number) => Value::Whole(number.into()),
-            Datum::Word(word) => Value::Word(word),
+            Datum::Number(number) => Value::Integer(number.into()),
+            Datum::Negative(number) => Value::Integer(number.into()),
+            Datum::Keyword(word) => Value::Keyword(word),
             Datum::Text(text) => Value::Text(text),
-            Datum::Node(node) => Value::Word(node.name()),
+            Datum::Node(node) => Value::Keyword(node.name()),
             Datum::Ballot(ballot) => Value::Ballot(ballot),
             Datum::Entries(entries) => Value::Entries(entries),
             Datum::PerNode(numbers) => {
@@ -233,7 +233,7 @@ impl From<f64> for Value<'_> {
     /// A number without a fractional part becomes an integer.
     fn from(number: f64) -> Self {
         let whole = number as i128;
-        if whole as f64 == number { Value::Whole(whole) } else { Value::Fraction(number) }
+        if whole as f64 == number { Value::Integer(whole) } else { Value::Float(number) }
     }
 }
 
@@ -246,18 +246,25 @@ impl From<&str> for Value<'_> {
 impl fmt::Display for Value<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Value::Missing | Value::Nothing => f.write_str(NOTHING),
+            Value::Missing | Value::Nothing => f.write_str(ABSENT_TEXT),
             Value::Flag(flag) => flag.fmt(f),
-            Value::Whole(number) => number.fmt(f),
+            Value::Integer(number) => number.fmt(f),
             // Unlike `Display`, `Debug` keeps the decimal point in `2.0`.
-            Value::Fraction(number) => write!(f, "{number:?}"),
-            Value::Word(word) => f.write_str(word),
+            Value::Float(number) => write!(f, "{number:?}"),
+            Value::Keyword(word) => f.write_str(word),
             Value::Text(text) => f.write_str(text),
             Value::Ballot(ballot) => ballot.fmt(f),
             Value::Node(node) => node.id.fmt(f),
             Value::Message(flight) => {
                 let message = flight.message();
-                write!(f, "{} {}>{} {}", message.id(), message.from(), message.to(), message.kind().line)
+                write!(
+                    f,
+                    "{} {}>{} {}",
+                    message.id(),
+                    message.from(),
+                    message.to(),
+                    message.kind().script_name
+                )
             }
             Value::Record(fields) => {
                 let fields = fields.iter().map(|(name, value)| format!("{name}: {value}"));

@@ -10,8 +10,8 @@
 use super::levels::{Level, TestSuite};
 use super::recording::RecordingProgram;
 use crate::catalog::Setup;
-use crate::model::rule::RECORDED;
-use crate::model::{Diagnostic, Event, MessageId, Program, Reason};
+use crate::model::rule::RECORDED_VIOLATION;
+use crate::model::{Diagnostic, Event, ExternalProgram, MessageId, Reason};
 use crate::practice::{ObservedStep, walk, walk_session};
 use crate::session::Session;
 use crate::sim::{Simulation, Step};
@@ -61,7 +61,7 @@ impl Situation {
     }
 
     /// Lets a program handle the event. Returns its step and the cluster afterward.
-    pub fn play(&self, program: Option<Arc<dyn Program>>) -> Option<(Step, Box<dyn Simulation>)> {
+    pub fn play(&self, program: Option<Arc<dyn ExternalProgram>>) -> Option<(Step, Box<dyn Simulation>)> {
         let mut sim = self.before.fork();
         sim.set_program(program);
         let step = sim.apply(&self.event, sim.time()).ok()?;
@@ -293,13 +293,13 @@ fn group_name(observed: &ObservedStep<'_>) -> String {
     let step = observed.step;
     let mut parts: Vec<&str> = observed.traps.iter().map(|trap| trap.name).collect();
     parts.extend(step.reasons.iter().map(|reason| reason.rule.name));
-    parts.push(step.change.as_ref().map_or("", |(before, _)| before.status.word));
+    parts.push(step.before_and_after.as_ref().map_or("", |(before, _)| before.status.role_key));
     parts.join(" ")
 }
 
-/// Why the server's step is wrong, if it is. The simulator blames such a step on the placeholder bug `RECORDED`.
+/// Why the server's step is wrong, if it is. The simulator blames such a step on the placeholder bug `RECORDED_VIOLATION`.
 pub(crate) fn violation(step: &Step) -> Option<&Reason> {
-    step.reasons.iter().find(|reason| reason.broken == Some(&RECORDED))
+    step.reasons.iter().find(|reason| reason.bug == Some(&RECORDED_VIOLATION))
 }
 
 /// Whether the server gave no valid response.
@@ -318,7 +318,7 @@ impl TestCase {
         &self,
         protocol: &str,
         failed: &FailedCase,
-        program: Arc<dyn Program>,
+        program: Arc<dyn ExternalProgram>,
     ) -> Result<Session, Diagnostic> {
         // A case keeps only the state before it, so its run is played again to get the events.
         let mut found: Option<(Setup, Vec<Event>)> = None;
@@ -327,14 +327,14 @@ impl TestCase {
                 found = Some((observed.setup.clone(), observed.events.to_vec()));
             }
         })?;
-        let (mut setup, events) = found.ok_or_else(|| Diagnostic::plain("practice.trouble.none"))?;
+        let (mut setup, events) = found.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?;
 
         let recorder = RecordingProgram::for_case(program, &self.request, failed.added.clone());
         setup.program = Some(Arc::new(recorder.restricted_to(failed.request.clone())));
 
         let mut session = Session::new(setup)?;
         for event in events.iter().chain([&self.situation.event]) {
-            session.act(event, &mut |_| {}).map_err(Diagnostic::new)?;
+            session.apply(event, &mut |_| {}).map_err(Diagnostic::new)?;
         }
         Ok(session)
     }

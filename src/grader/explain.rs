@@ -11,7 +11,7 @@ use super::cases::{is_failure, violation};
 use crate::conformance::spec::Risk;
 use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
-use crate::model::rule::EXPECTED;
+use crate::model::rule::EXPECTED_RULE_TEXT;
 use crate::model::text::join;
 use crate::model::{Datum, Profile, Reason, labels};
 use crate::sim::Step;
@@ -42,9 +42,9 @@ pub(crate) fn step(
     lines.push(catalog.fill("try.problem", &[handler_argument, ("problem", problem.into())]));
     if is_failure(reason) {
         // An invalid response breaks no rule. It may come with a shell command that repeats the request.
-        let has_case = reason.values.iter().any(|(name, _)| *name == "case");
+        let has_case = reason.arguments.iter().any(|(name, _)| *name == "case");
         if has_case {
-            lines.push(catalog.fill("written.case", &reason.values));
+            lines.push(catalog.fill("written.case", &reason.arguments));
         }
         return lines;
     }
@@ -56,7 +56,7 @@ pub(crate) fn step(
 
 /// Says why a correct node acts as it does, if the step has reasons for that.
 fn describe_expected_step(step: &Step, profile: &Profile, catalog: &MessageCatalog) -> Option<String> {
-    let reasons = step.reasons.iter().filter(|reason| reason.says == EXPECTED);
+    let reasons = step.reasons.iter().filter(|reason| reason.text_name == EXPECTED_RULE_TEXT);
     let why = join(reasons.map(|reason| catalog.format(&reason.text(profile.name))), " ");
     if why.is_empty() {
         return None;
@@ -66,7 +66,7 @@ fn describe_expected_step(step: &Step, profile: &Profile, catalog: &MessageCatal
 
 /// States the rule that was broken. A requirement of the specification also says what breaking it puts at risk.
 fn describe_rule(reason: &Reason, profile: &Profile, catalog: &MessageCatalog) -> Vec<String> {
-    let requirement = reason.value("requirement");
+    let requirement = reason.argument("requirement");
     let is_requirement = requirement != Datum::Nothing;
     let key = if is_requirement {
         requirement.to_string()
@@ -74,7 +74,8 @@ fn describe_rule(reason: &Reason, profile: &Profile, catalog: &MessageCatalog) -
         format!("card.{}.{}", profile.name, reason.rule.row)
     };
 
-    let values = [("rule", catalog.fill(&key, &[]).into()), ("cite", String::from(reason.rule.cite).into())];
+    let values =
+        [("rule", catalog.fill(&key, &[]).into()), ("cite", String::from(reason.rule.citation).into())];
     let mut lines = vec![catalog.fill("try.rule", &values)];
     if is_requirement {
         lines.push(catalog.fill(Risk::of(reason).key(), &[]));
@@ -103,7 +104,7 @@ fn describe_node(request: &Value, profile: &Profile, catalog: &MessageCatalog) -
     let mut state = Vec::new();
     for (name, value) in request["state"].as_object().into_iter().flatten() {
         // Empty fields, such as the indexes of a follower, are left out, except for the log.
-        let is_log = profile.log.is_some_and(|log| log.name == name);
+        let is_log = profile.log_field.is_some_and(|log| log.name == name);
         if is_log || !is_empty_collection(value) {
             state.push(format_field((name, value)));
         }
@@ -169,7 +170,7 @@ fn format_field((name, value): (&String, &Value)) -> String {
 fn format_entry(fields: &Map<String, Value>) -> Option<String> {
     let term = fields.get("term")?;
     let command = fields.get("command")?.as_str().unwrap_or(NOTHING);
-    Some(format!("t{term} {}", labels::command(command)))
+    Some(format!("t{term} {}", labels::short_command(command)))
 }
 
 /// Formats an object that consists of a number and a node.

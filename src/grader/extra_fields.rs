@@ -4,8 +4,8 @@
 //! handles the step that sent the message. That step may need extra fields too, back to a timeout or a client request.
 
 use super::cases::Situation;
-use super::subject::Subject;
-use crate::protocol::external::{extra_fields, is_blank};
+use super::subject::ServerUnderTest;
+use crate::protocol::external::{extra_fields, is_zero_value};
 use serde_json::{Map, Value};
 
 /// The fields that the server added to its version of a message.
@@ -18,7 +18,7 @@ pub(super) struct ExtraFields {
 impl ExtraFields {
     /// Whether any of the fields has a value.
     pub fn is_used(&self) -> bool {
-        !self.fields.values().all(is_blank)
+        !self.fields.values().all(is_zero_value)
     }
 }
 
@@ -29,7 +29,11 @@ pub(super) fn message_type(request: &Value) -> &str {
 
 /// The extra fields for the message that arrives in `situation`, whose request is `request`. Returns `None` if the
 /// server does not send such a message in the step that caused it.
-pub(super) fn of(situation: &Situation, request: &Value, subject: &Subject<'_>) -> Option<ExtraFields> {
+pub(super) fn of(
+    situation: &Situation,
+    request: &Value,
+    subject: &ServerUnderTest<'_>,
+) -> Option<ExtraFields> {
     let cause = situation.cause.as_ref()?;
     let input = sender_input(cause, subject)?;
     let server_version = sent_message(&input.request, request, subject)?;
@@ -41,7 +45,7 @@ pub(super) fn of(situation: &Situation, request: &Value, subject: &Subject<'_>) 
     // They fit synod's version if the two versions agree otherwise, or if the fields would be the same in any version
     // because they only name the sender.
     let sender = &request["message"]["from"];
-    let is_constant = fields.values().all(|value| is_blank(value) || value == sender);
+    let is_constant = fields.values().all(|value| is_zero_value(value) || value == sender);
     let fits = is_constant || agrees_otherwise(message, &server_version, &fields);
     Some(ExtraFields { fields, is_exact: input.is_exact && fits })
 }
@@ -54,7 +58,7 @@ struct SenderInput {
 }
 
 /// The request of the step that sent a message, with the extra fields that the message of that step needs in turn.
-fn sender_input(cause: &Situation, subject: &Subject<'_>) -> Option<SenderInput> {
+fn sender_input(cause: &Situation, subject: &ServerUnderTest<'_>) -> Option<SenderInput> {
     let mut request: Value = serde_json::from_str(&cause.request()?.json).ok()?;
     match of(cause, &request, subject) {
         Some(extra) => {
@@ -69,9 +73,9 @@ fn sender_input(cause: &Situation, subject: &Subject<'_>) -> Option<SenderInput>
 }
 
 /// Lets the server handle `input`, and returns its version of the message that arrives in the request `delivery`.
-fn sent_message(input: &Value, delivery: &Value, subject: &Subject<'_>) -> Option<Value> {
+fn sent_message(input: &Value, delivery: &Value, subject: &ServerUnderTest<'_>) -> Option<Value> {
     let sender = input["me"].as_str()?.parse().ok()?;
-    let response = subject.program().answer(sender, &input.to_string()).ok()?;
+    let response = subject.program().run_step(sender, &input.to_string()).ok()?;
     let response: Value = serde_json::from_str(&response).ok()?;
 
     let mut messages = response["sent"].as_array()?.iter();
@@ -87,6 +91,6 @@ fn agrees_otherwise(
     let mut compared = message.iter().filter(|(name, _)| *name != "from" && !extra.contains_key(*name));
     compared.all(|(name, value)| {
         let server_value = &server_version[name];
-        server_value == value || (is_blank(server_value) && is_blank(value))
+        server_value == value || (is_zero_value(server_value) && is_zero_value(value))
     })
 }

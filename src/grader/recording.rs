@@ -1,6 +1,6 @@
 //! A wrapper around a learner's server that lets the grader see and control what the simulator asks it.
 
-use crate::model::{NodeId, Program, UiText};
+use crate::model::{ExternalProgram, NodeId, UiText};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -12,7 +12,7 @@ const DO_NOTHING: &str = "{}";
 /// Wraps a server and records the last request to it. Without a server, the node does nothing.
 #[derive(Debug, Default)]
 pub(super) struct RecordingProgram {
-    program: Option<Arc<dyn Program>>,
+    program: Option<Arc<dyn ExternalProgram>>,
     last_request: Mutex<String>,
     /// Whether the last response delegated the step to synod.
     delegated: AtomicBool,
@@ -29,12 +29,16 @@ struct AddedFields {
 }
 
 impl RecordingProgram {
-    pub fn new(program: Option<Arc<dyn Program>>) -> RecordingProgram {
+    pub fn new(program: Option<Arc<dyn ExternalProgram>>) -> RecordingProgram {
         RecordingProgram { program, ..RecordingProgram::default() }
     }
 
     /// Wraps a server for one case, with these fields added to the message in its request.
-    pub fn for_case(program: Arc<dyn Program>, request: &str, added: Option<Arc<str>>) -> RecordingProgram {
+    pub fn for_case(
+        program: Arc<dyn ExternalProgram>,
+        request: &str,
+        added: Option<Arc<str>>,
+    ) -> RecordingProgram {
         let added = added.map(|fields| AddedFields { request: request.into(), fields });
         RecordingProgram { added, ..RecordingProgram::new(Some(program)) }
     }
@@ -54,12 +58,12 @@ impl RecordingProgram {
     }
 }
 
-impl Program for RecordingProgram {
-    fn runs(&self, _: NodeId) -> bool {
+impl ExternalProgram for RecordingProgram {
+    fn runs_node(&self, _: NodeId) -> bool {
         true
     }
 
-    fn answer(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText> {
+    fn run_step(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText> {
         *self.last_request.lock().unwrap_or_else(PoisonError::into_inner) = request.into();
 
         if self.only_request.as_ref().is_some_and(|only| only != request) {
@@ -67,7 +71,7 @@ impl Program for RecordingProgram {
         }
         let Some(program) = &self.program else { return Ok(DO_NOTHING.into()) };
 
-        let answer = program.answer(node, request)?;
+        let answer = program.run_step(node, request)?;
         self.delegated.store(&*answer == DELEGATE, Ordering::Relaxed);
         Ok(answer)
     }

@@ -10,13 +10,13 @@ use super::cases::{FailedCase, TestCase, is_failure, violation};
 use super::extra_fields::{self, message_type};
 use super::levels::TestSuite;
 use super::recording::RecordingProgram;
-use super::subject::Subject;
-use crate::model::rule::EXPECTED;
+use super::subject::ServerUnderTest;
+use crate::model::rule::EXPECTED_RULE_TEXT;
 use crate::sim::{Simulation, Step};
 use serde_json::Value;
 use std::sync::Arc;
 
-impl Subject<'_> {
+impl ServerUnderTest<'_> {
     /// Finds out whether the server adds fields to the messages in these cases. Returns true if it does so for a type
     /// for which that was not known.
     fn discover_extra_fields(&mut self, cases: &[TestCase]) -> bool {
@@ -35,7 +35,7 @@ impl Subject<'_> {
                     self.extended_types.insert(message_kind.into());
                 }
             }
-            if self.program.failure().is_some() {
+            if self.program.first_error().is_some() {
                 break;
             }
         }
@@ -64,7 +64,7 @@ pub(crate) struct LevelResult {
 
 /// Runs all cases of a level against the server. Extra fields are looked for only after a failure, so a server without
 /// them gets no requests beyond the cases.
-pub(crate) fn run(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'_>) -> LevelResult {
+pub(crate) fn run(suite: &TestSuite, cases: &[TestCase], subject: &mut ServerUnderTest<'_>) -> LevelResult {
     loop {
         let result = run_once(suite, cases, subject);
         if result.wrong.is_none() {
@@ -78,13 +78,13 @@ pub(crate) fn run(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'
 }
 
 /// Runs the cases up to the first one without a valid response.
-fn run_once(suite: &TestSuite, cases: &[TestCase], subject: &mut Subject<'_>) -> LevelResult {
+fn run_once(suite: &TestSuite, cases: &[TestCase], subject: &mut ServerUnderTest<'_>) -> LevelResult {
     let mut tally = Tally::new(cases);
     for (index, case) in cases.iter().enumerate() {
         let result = run_case(suite, index, case, subject);
         let must_stop = match result {
             CaseResult::InvalidResponse(_) => true,
-            CaseResult::WrongStep(_) => subject.program.failure().is_some(),
+            CaseResult::WrongStep(_) => subject.program.first_error().is_some(),
             CaseResult::NotApplicable
             | CaseResult::NotPlayed
             | CaseResult::Passed
@@ -171,7 +171,12 @@ enum CaseResult {
 }
 
 /// Lets the server handle the case, which has this index in its level.
-fn run_case(suite: &TestSuite, index: usize, case: &TestCase, subject: &mut Subject<'_>) -> CaseResult {
+fn run_case(
+    suite: &TestSuite,
+    index: usize,
+    case: &TestCase,
+    subject: &mut ServerUnderTest<'_>,
+) -> CaseResult {
     let added = match adapt(case, subject) {
         Adaptation::Unchanged => None,
         Adaptation::AddFields(fields) => Some(fields),
@@ -205,7 +210,7 @@ fn check_postponed(suite: &TestSuite, case: &TestCase, step: &mut Step, sim: &mu
 
     // The step's own reasons now only explain what was expected.
     for reason in &mut step.reasons {
-        reason.says = EXPECTED;
+        reason.text_name = EXPECTED_RULE_TEXT;
     }
     step.reasons.insert(0, violation);
 }
@@ -220,7 +225,7 @@ enum Adaptation {
 }
 
 /// Gets the extra fields for the message of a case from the server, if it is known to add any to that type.
-fn adapt(case: &TestCase, subject: &mut Subject<'_>) -> Adaptation {
+fn adapt(case: &TestCase, subject: &mut ServerUnderTest<'_>) -> Adaptation {
     if subject.extended_types.is_empty() {
         return Adaptation::Unchanged;
     }

@@ -1,24 +1,24 @@
 //! The server under test, and what is known about it.
 
-use crate::model::{ErrorKind, Program, ProgramError};
+use crate::model::{ErrorKind, ExternalProgram, ProgramError};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The server under test.
-pub(crate) struct Subject<'a> {
-    start: &'a dyn Fn() -> Arc<dyn Program>,
-    pub(super) program: Arc<dyn Program>,
+pub(crate) struct ServerUnderTest<'a> {
+    start: &'a dyn Fn() -> Arc<dyn ExternalProgram>,
+    pub(super) program: Arc<dyn ExternalProgram>,
     /// The types of messages to which it is known to add fields.
     pub(super) extended_types: BTreeSet<String>,
 }
 
-impl<'a> Subject<'a> {
+impl<'a> ServerUnderTest<'a> {
     /// `start` starts the server. It is called again if the server may have crashed for lack of its extra fields.
-    pub(crate) fn new(start: &'a dyn Fn() -> Arc<dyn Program>) -> Subject<'a> {
-        Subject { start, program: start(), extended_types: BTreeSet::new() }
+    pub(crate) fn new(start: &'a dyn Fn() -> Arc<dyn ExternalProgram>) -> ServerUnderTest<'a> {
+        ServerUnderTest { start, program: start(), extended_types: BTreeSet::new() }
     }
 
-    pub(crate) fn program(&self) -> &Arc<dyn Program> {
+    pub(crate) fn program(&self) -> &Arc<dyn ExternalProgram> {
         &self.program
     }
 
@@ -28,7 +28,7 @@ impl<'a> Subject<'a> {
 
     /// Restarts the server if it has crashed. Returns false if it has failed in a way that a restart does not fix.
     pub(super) fn recover(&mut self) -> bool {
-        let Some(failure) = self.program.failure() else { return true };
+        let Some(failure) = self.program.first_error() else { return true };
         let has_crashed = matches!(ErrorKind::of(&failure), ErrorKind::Program(ProgramError::Exited { .. }));
         if has_crashed {
             self.program = (self.start)();

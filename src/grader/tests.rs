@@ -3,10 +3,10 @@
 use super::cases::{self, TestCase};
 use super::levels::TestSuite;
 use super::runner;
-use super::subject::Subject;
+use super::subject::ServerUnderTest;
 use super::{cluster, levels};
 use crate::i18n::Language;
-use crate::model::{NodeId, Program, UiText};
+use crate::model::{ExternalProgram, NodeId, UiText};
 use crate::session::Session;
 use crate::sim::Step;
 use crate::what_if::Budget;
@@ -43,16 +43,16 @@ fn rare_runs_can_be_played() {
 #[derive(Debug)]
 struct ConstantServer(&'static str);
 
-fn constant(response: &'static str) -> Arc<dyn Program> {
+fn constant(response: &'static str) -> Arc<dyn ExternalProgram> {
     Arc::new(ConstantServer(response))
 }
 
-impl Program for ConstantServer {
-    fn runs(&self, _: NodeId) -> bool {
+impl ExternalProgram for ConstantServer {
+    fn runs_node(&self, _: NodeId) -> bool {
         true
     }
 
-    fn answer(&self, _: NodeId, _: &str) -> Result<Arc<str>, UiText> {
+    fn run_step(&self, _: NodeId, _: &str) -> Result<Arc<str>, UiText> {
         Ok(self.0.into())
     }
 }
@@ -65,7 +65,8 @@ fn doing_nothing_fails_each_level() {
         let levels = if cfg!(full_tests) { suite.levels.len() } else { 1 };
         for (index, level) in suite.levels.iter().enumerate().take(levels) {
             let cases: Vec<TestCase> = cases::generate(suite, index, 3, || false).unwrap();
-            let run = |response| runner::run(suite, &cases, &mut Subject::new(&|| constant(response)));
+            let run =
+                |response| runner::run(suite, &cases, &mut ServerUnderTest::new(&|| constant(response)));
             let idle = run("{}");
             assert!(idle.count >= 50, "{name}, {}: {}", level.name, idle.count);
             assert_eq!((idle.right, idle.wrong.is_some()), (0, true), "{name}, {}", level.name);
@@ -76,7 +77,7 @@ fn doing_nothing_fails_each_level() {
 }
 
 /// How a cluster of this program fails within this many steps.
-fn cluster_failure(protocol: &str, program: Arc<dyn Program>, steps: u64) -> Option<String> {
+fn cluster_failure(protocol: &str, program: Arc<dyn ExternalProgram>, steps: u64) -> Option<String> {
     let budget = Budget { steps, checks_steps: true, ..Budget::default() };
     let report = cluster::test(protocol, program, budget, |_| true).unwrap();
     let failure = cluster::failure(&report).map(|finding| format!("{:?}", finding.failure));
@@ -195,25 +196,25 @@ impl AllCases {
     }
 }
 
-impl Program for PythonServer {
-    fn runs(&self, _: NodeId) -> bool {
+impl ExternalProgram for PythonServer {
+    fn runs_node(&self, _: NodeId) -> bool {
         true
     }
 
-    fn answer(&self, _: NodeId, request: &str) -> Result<Arc<str>, UiText> {
+    fn run_step(&self, _: NodeId, request: &str) -> Result<Arc<str>, UiText> {
         let mut process = self.process.lock().unwrap();
         let is_sent =
             process.child.stdin.as_mut().unwrap().write_all(format!("{request}\n").as_bytes()).is_ok();
         let response = if is_sent { process.read_response() } else { String::new() };
         self.has_exited.store(response.is_empty(), Ordering::Relaxed);
 
-        match self.failure() {
+        match self.first_error() {
             Some(failure) => Err(failure),
             None => Ok(response.trim().into()),
         }
     }
 
-    fn failure(&self) -> Option<UiText> {
+    fn first_error(&self) -> Option<UiText> {
         if self.has_exited.load(Ordering::Relaxed) {
             Some(UiText::plain("written.ended-silently"))
         } else {
@@ -270,8 +271,8 @@ impl Grading {
     /// The first level that a variant fails, from 1, with the reason. The cluster comes after the last level.
     fn first_failure(&mut self, variant: &str, steps: u64) -> Option<(usize, String)> {
         let suite = self.suite;
-        let start = || Arc::new(PythonServer::start(suite.protocol, variant)) as Arc<dyn Program>;
-        let mut subject = Subject::new(&start);
+        let start = || Arc::new(PythonServer::start(suite.protocol, variant)) as Arc<dyn ExternalProgram>;
+        let mut subject = ServerUnderTest::new(&start);
         for level in 0..suite.levels.len() {
             if level == self.cases.len() {
                 self.cases.push(cases::generate(suite, level, 1, || false).unwrap());

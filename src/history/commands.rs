@@ -8,19 +8,23 @@ const MAX_STEPS: u64 = 1_000;
 
 /// How to write the events that the scheduler chose.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Scheduled {
+pub(crate) enum ScheduledEventStyle {
     /// Like the user's events, so that they do not depend on the schedule of the other run.
-    Named,
+    Explicit,
     /// As `step 3`, which keeps a long run small.
-    Counted,
+    StepCount,
 }
 
 impl History {
     /// The commands for some consecutive moments, each at its time.
-    pub(crate) fn commands_for(&self, path: &[MomentId], scheduled: Scheduled) -> Vec<ScriptCommand> {
+    pub(crate) fn commands_for(
+        &self,
+        path: &[MomentId],
+        scheduled: ScheduledEventStyle,
+    ) -> Vec<ScriptCommand> {
         let mut commands = Vec::new();
         for moment in path.iter().filter_map(|id| self.moment(*id)) {
-            if moment.scheduled && scheduled == Scheduled::Counted {
+            if moment.is_scheduled && scheduled == ScheduledEventStyle::StepCount {
                 match commands.last_mut() {
                     Some(ScriptCommand::Step(count @ ..MAX_STEPS)) => *count += 1,
                     _ => commands.push(ScriptCommand::Step(1)),
@@ -30,14 +34,14 @@ impl History {
 
             let previous_time = self.moment(moment.parent).map_or(0, |parent| parent.time);
             if moment.time > previous_time {
-                commands.push(ScriptCommand::At(moment.time));
+                commands.push(ScriptCommand::SetClock(moment.time));
             }
-            commands.push(match moment.line {
+            commands.push(match moment.command {
                 // Without the other branches, the id of a moment is the number of its step.
                 ScriptCommand::Restore(node, backup) => {
                     ScriptCommand::Restore(node, self.depth(backup) as MomentId)
                 }
-                _ => moment.line.clone(),
+                _ => moment.command.clone(),
             });
         }
         commands

@@ -29,7 +29,7 @@ pub(super) fn find<'a>(arguments: &'a [(&str, Datum)], name: &str) -> Option<&'a
 
 /// An argument of a text as a string, without translation.
 pub(crate) fn argument_text(text: &UiText, name: &str) -> Option<String> {
-    find(&text.values, name).map(Datum::to_string)
+    find(&text.arguments, name).map(Datum::to_string)
 }
 
 /// Whether an argument is printed as a list of items with `, ` between them.
@@ -37,7 +37,11 @@ pub(super) fn is_list(name: &str, value: &Datum) -> bool {
     LIST_ARGUMENTS.contains(&name)
         || matches!(
             value,
-            Datum::Nodes(_) | Datum::Servers(_) | Datum::PerNode(_) | Datum::Slots(_) | Datum::Store(_)
+            Datum::Nodes(_)
+                | Datum::NodesWithFacts(_)
+                | Datum::PerNode(_)
+                | Datum::Slots(_)
+                | Datum::Store(_)
         )
 }
 

@@ -72,7 +72,7 @@ pub(crate) fn check_source(source: &'static str) -> Result<(), String> {
 
 impl MessageCatalog {
     /// A catalog of only these entries. For any other key it returns the key with its arguments.
-    pub fn bare(source: &'static str) -> MessageCatalog {
+    pub fn from_entries(source: &'static str) -> MessageCatalog {
         MessageCatalog::new(Language::En, &[source])
     }
 
@@ -149,7 +149,7 @@ impl MessageCatalog {
 
     /// The label of a field, or its name among the facts.
     pub fn field(&self, field: &Field) -> &str {
-        self.find(&format!("field.{}", field.word)).unwrap_or(field.name)
+        self.find(&format!("field.{}", field.why_name)).unwrap_or(field.name)
     }
 
     /// Whether there is an entry with exactly this key.

@@ -2,7 +2,7 @@
 //! come from the catalog.
 
 use super::{Language, MessageCatalog, arguments};
-use crate::model::text::plain;
+use crate::model::text::escape_controls;
 use crate::model::{Diagnostic, UiText};
 use std::error::Error;
 use std::fmt;
@@ -10,20 +10,20 @@ use std::fmt;
 impl MessageCatalog {
     /// Translates an error, followed by its suggestion, its list of valid words and the right syntax if it has them.
     pub(crate) fn diagnostic(&self, error: &Diagnostic) -> String {
-        let mut text = self.format(&error.what);
+        let mut text = self.format(&error.message);
 
-        if let Some(nearest) = &error.nearest {
-            text.push_str(&self.fill("error.nearest", &[("right", nearest.clone().into())]));
+        if let Some(suggestion) = &error.suggestion {
+            text.push_str(&self.fill("error.nearest", &[("right", suggestion.clone().into())]));
         }
-        if let Some(valid_words) = arguments::find(&error.what.values, "all") {
+        if let Some(valid_words) = arguments::find(&error.message.arguments, "all") {
             text.push_str(&self.fill("error.can-be", &[("right", valid_words.clone())]));
         }
-        if let Some(syntax) = arguments::find(&error.what.values, "syntax") {
+        if let Some(syntax) = arguments::find(&error.message.arguments, "syntax") {
             text.push_str(&self.fill("error.syntax", &[("right", syntax.clone())]));
         }
 
         // The message may quote the user's input, so control characters are escaped.
-        plain(&text).into_owned()
+        escape_controls(&text).into_owned()
     }
 }
 
@@ -52,8 +52,9 @@ mod tests {
 
     #[test]
     fn a_diagnostic_displays_its_english_message_and_suggestion() {
-        let diagnostic = Diagnostic::word("error.verb", "crsh").nearest("crsh", ["crash", "heal"]);
-        let message = Language::En.catalog().format(&diagnostic.what);
+        let diagnostic =
+            Diagnostic::about_word("error.verb", "crsh").suggest_nearest("crsh", ["crash", "heal"]);
+        let message = Language::En.catalog().format(&diagnostic.message);
         let error: Box<dyn Error> = Box::new(diagnostic);
         let text = error.to_string();
         assert!(message.contains("crsh") && !message.contains("error.verb"), "{message}");

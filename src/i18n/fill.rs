@@ -11,9 +11,9 @@
 use super::MessageCatalog;
 use super::arguments::{self, is_list, is_singular};
 use super::template::{self, Format};
-use crate::model::labels::{self, ACCOUNT, READ};
-use crate::model::rule::EXPECTED;
-use crate::model::text::number;
+use crate::model::labels::{self, BALANCE_KEY, READ_PREFIX};
+use crate::model::rule::EXPECTED_RULE_TEXT;
+use crate::model::text::parse_number;
 use crate::model::{Datum, Reason, UiText};
 
 /// Sections that describe a run. They show commands as diagrams do: `+20` for `balance+=20`.
@@ -47,7 +47,7 @@ struct Sentence<'a> {
 impl MessageCatalog {
     /// Formats a text. The program's fixed words among the arguments are translated; other values are not.
     pub fn format(&self, text: &UiText) -> String {
-        self.fill(&text.key, &text.values)
+        self.fill(&text.key, &text.arguments)
     }
 
     /// Formats a text, or if `short` is set its short form, which falls back to the text itself.
@@ -59,7 +59,7 @@ impl MessageCatalog {
     /// Formats the form of a text whose key has this ending after a hyphen, if the catalog has one.
     pub(crate) fn variant(&self, text: &UiText, ending: &str) -> Option<String> {
         let key = [&text.key, "-", ending].concat();
-        Some(self.fill_entry(&key, self.find(&key)?, &text.values))
+        Some(self.fill_entry(&key, self.find(&key)?, &text.arguments))
     }
 
     /// Formats the entry with this key. If there is none, returns the key followed by the arguments.
@@ -87,7 +87,7 @@ impl MessageCatalog {
         if name != subject || predicate.starts_with('的') {
             return None;
         }
-        Some(self.fill_entry(&text.key, predicate, &text.values))
+        Some(self.fill_entry(&text.key, predicate, &text.arguments))
     }
 
     /// Replaces each placeholder of an entry. One that cannot be filled is printed without its braces.
@@ -165,7 +165,7 @@ impl MessageCatalog {
     /// A value as it appears in a sentence.
     fn format_value(&self, name: &str, value: &Datum, describes_run: bool) -> String {
         if describes_run && let Datum::Text(text) = value {
-            if name == "key" && **text == *ACCOUNT {
+            if name == "key" && **text == *BALANCE_KEY {
                 return self.get("word.the-balance").into();
             }
             if COMMAND_ARGUMENTS.contains(&name) {
@@ -182,10 +182,12 @@ impl MessageCatalog {
                 sources.replace("a published tutorial", self.get("word.chinese-article"))
             }
             // A fixed word of the program is translated if the catalog has an entry for it.
-            Datum::Word(word) if name == "field" => {
+            Datum::Keyword(word) if name == "field" => {
                 self.find(&format!("field.{word}")).unwrap_or(word).into()
             }
-            Datum::Word(word) => self.find(&format!("word.{word}")).unwrap_or_else(|| self.get(word)).into(),
+            Datum::Keyword(word) => {
+                self.find(&format!("word.{word}")).unwrap_or_else(|| self.get(word)).into()
+            }
             _ => value.to_string(),
         }
     }
@@ -213,16 +215,17 @@ impl MessageCatalog {
     /// A client command in its short form, such as `x?` for a read. A term before it, as in `2:x=1`, is kept.
     pub(super) fn format_command(&self, text: &str) -> String {
         if let Some((term, command)) = text.split_once(':')
-            && number(term).is_some()
+            && parse_number(term).is_some()
         {
             return format!("{term}:{}", self.format_command(command));
         }
 
-        match text.strip_prefix(READ) {
-            Some(ACCOUNT) => format!("{}?", self.get("word.balance")),
+        match text.strip_prefix(READ_PREFIX) {
+            Some(BALANCE_KEY) => format!("{}?", self.get("word.balance")),
             Some(key) => format!("{key}?"),
             None => {
-                let label = labels::configuration(text).unwrap_or_else(|| labels::change(text));
+                let label =
+                    labels::describe_configuration(text).unwrap_or_else(|| labels::describe_command(text));
                 self.format(&label)
             }
         }
@@ -231,7 +234,7 @@ impl MessageCatalog {
     /// The sentence that explains why a node of this protocol acted as it did.
     pub fn reason(&self, protocol: &str, reason: &Reason) -> String {
         let text = self.format(&reason.text(protocol));
-        let describes_correct_node = reason.says == EXPECTED;
+        let describes_correct_node = reason.text_name == EXPECTED_RULE_TEXT;
         if describes_correct_node { self.expected(protocol, text) } else { text }
     }
 

@@ -13,8 +13,8 @@
 //! A method that returns `None` has no special phrase, and the value is then printed in its usual form.
 
 use super::MessageCatalog;
-use crate::model::text::{join, number};
-use crate::model::{Ballot, Datum, Log, NOTHING, labels};
+use crate::model::text::{join, parse_number};
+use crate::model::{ABSENT_TEXT, Ballot, Datum, Log, labels};
 
 /// The arguments that hold the value of a slot.
 const SLOT_VALUES: [&str; 7] = ["value", "decided", "command", "wish", "one", "two", "other"];
@@ -149,7 +149,8 @@ impl MessageCatalog {
         }
 
         // A read that occupies a slot becomes words, in place of `x?`.
-        let is_read_in_slot = SLOT_VALUES.contains(&placeholder.name) && text.starts_with(labels::READ);
+        let is_read_in_slot =
+            SLOT_VALUES.contains(&placeholder.name) && text.starts_with(labels::READ_PREFIX);
         if is_read_in_slot && (placeholder.is_evidence || placeholder.lists_chosen_values()) {
             return Some(self.command_phrase(text));
         }
@@ -215,7 +216,7 @@ impl MessageCatalog {
         let mut commands = Vec::new();
         for (_, entry) in log.entries() {
             if !entry.is_hole() {
-                commands.push(self.command_phrase(entry.command.as_deref().unwrap_or(NOTHING)));
+                commands.push(self.command_phrase(entry.command.as_deref().unwrap_or(ABSENT_TEXT)));
             }
         }
         self.join_phrases(commands.into_iter())
@@ -247,7 +248,7 @@ impl MessageCatalog {
     fn transaction_phrase(&self, text: &str) -> Option<String> {
         let (transaction, state) = text.split_once(':')?;
         let state = String::from(self.get(&format!("phrase.state-{state}")));
-        let arguments = [("number", number(transaction).into()), ("state", state.into())];
+        let arguments = [("number", parse_number(transaction).into()), ("state", state.into())];
         Some(self.fill("phrase.transaction", &arguments))
     }
 
@@ -256,7 +257,7 @@ impl MessageCatalog {
         let (term_or_ballot, command) = entry.split_once(':')?;
         let key = if term_or_ballot.parse::<Ballot>().is_ok() {
             "phrase.proposal"
-        } else if number(term_or_ballot).is_some() {
+        } else if parse_number(term_or_ballot).is_some() {
             "phrase.entry"
         } else {
             return None;
@@ -269,10 +270,10 @@ impl MessageCatalog {
 
     /// A client command, with no-ops and reads in words.
     fn command_phrase(&self, command: &str) -> String {
-        if [NOTHING, labels::NO_OP].contains(&command) {
+        if [ABSENT_TEXT, labels::NO_OP].contains(&command) {
             self.get("phrase.no-op").into()
-        } else if let Some(key) = command.strip_prefix(labels::READ) {
-            let key = if key == labels::ACCOUNT { self.get("word.the-balance") } else { key };
+        } else if let Some(key) = command.strip_prefix(labels::READ_PREFIX) {
+            let key = if key == labels::BALANCE_KEY { self.get("word.the-balance") } else { key };
             self.fill("phrase.read", &[("text", String::from(key).into())])
         } else {
             self.format_command(command)

@@ -124,10 +124,10 @@ fn a_third_language_is_a_folder_and_a_row() {
 #[test]
 fn a_lesson_in_a_third_language_passes_the_check_and_shows_only_that_language() {
     let third = Language::find(THIRD).unwrap();
-    let (lesson, mut proof) = check::read(toml::to_string(&lesson()).unwrap().as_bytes(), 0);
+    let (lesson, mut proof) = check::check_file(toml::to_string(&lesson()).unwrap().as_bytes(), 0);
     // The brackets make texts longer.
-    proof.faults.retain(|fault| fault.trouble.what.key != "check.page-long");
-    assert!(proof.faults.is_empty(), "{:?}", proof.faults);
+    proof.problems.retain(|fault| fault.diagnostic.message.key != "check.page-long");
+    assert!(proof.problems.is_empty(), "{:?}", proof.problems);
 
     let lesson = lesson.unwrap();
     assert_eq!(lesson.languages, [Language::En, Language::Zh, third]);

@@ -2,7 +2,7 @@
 //!
 //! All widths are in terminal columns. A Chinese character takes two of them.
 
-use crate::model::text::prefix;
+use crate::model::text::longest_prefix;
 use unicode_linebreak::{BreakOpportunity, linebreaks};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -37,7 +37,7 @@ pub fn cut(text: &str, columns: usize, ellipsis: &str) -> String {
     }
 
     let ellipsis_width = width(ellipsis);
-    let kept = prefix(text, columns.saturating_sub(ellipsis_width), |ch| ch.width().unwrap_or(0));
+    let kept = longest_prefix(text, columns.saturating_sub(ellipsis_width), |ch| ch.width().unwrap_or(0));
     if ellipsis_width <= columns { [kept, ellipsis].concat() } else { kept.into() }
 }
 
@@ -129,7 +129,7 @@ fn may_break_beside_quote(before: char, after: char) -> bool {
 }
 
 /// Like [`wrap`], for spans of text that each have a style.
-pub fn wrap_looks<L: Copy + PartialEq>(spans: &[(String, L)], columns: usize) -> Vec<Vec<(String, L)>> {
+pub fn wrap_styled<L: Copy + PartialEq>(spans: &[(String, L)], columns: usize) -> Vec<Vec<(String, L)>> {
     let text: String = spans.iter().map(|(text, _)| text.as_str()).collect();
     let mut styled_chars = spans.iter().flat_map(|(text, style)| text.chars().map(move |ch| (ch, *style)));
     wrap(&text, columns).iter().map(|line| restore_styles(line, &mut styled_chars)).collect()

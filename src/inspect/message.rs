@@ -76,7 +76,7 @@ impl MessageReport {
     /// Inspects a message that is in flight at the history's current moment.
     pub fn of(flight: &AnyInFlight, history: &History) -> MessageReport {
         let message = flight.message();
-        let receiver = history.present().node(message.to());
+        let receiver = history.cluster().node(message.to());
         let guide = Guide::of(receiver.profile);
 
         let mut fields = Vec::new();
@@ -143,7 +143,7 @@ fn title(message: &dyn AnyEnvelope, receivers: NodeSet, catalog: &MessageCatalog
     };
 
     let name = match request {
-        "vote" | "append" | "snapshot" => message.kind().paper.trim_end_matches(" result").into(),
+        "vote" | "append" | "snapshot" => message.kind().paper_name.trim_end_matches(" result").into(),
         "prevote" => "PreVote".into(),
         "refuse" => "Reject".into(),
         "learn" => "CatchUp".into(),

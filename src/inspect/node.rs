@@ -65,6 +65,6 @@ pub(super) fn read(node: &NodeFacts, fields: &[(&'static str, &'static Field)]) 
 
 /// The facts that a node stores and that pass a test, under their names in traces.
 pub(super) fn stored_facts(node: &NodeFacts, is_wanted: fn(&Field) -> bool) -> Vec<Variable> {
-    let fields = node.profile.node_facts().filter(|field| !field.is_derived() && is_wanted(field));
+    let fields = node.profile.fact_fields().filter(|field| !field.is_derived() && is_wanted(field));
     fields.map(|field| Variable::new(field.name, node.read(field.whole()))).collect()
 }

@@ -45,7 +45,7 @@ fn persistent_single(node: &NodeFacts) -> Vec<Variable> {
 fn volatile_single(node: &NodeFacts) -> Vec<Variable> {
     if Role::of(node) == Role::Acceptor {
         // It counts acceptances only with `accepted_to=everyone`.
-        let mut variables = read(node, &[("inspect.name.acceptances", &single::HEARD)]);
+        let mut variables = read(node, &[("inspect.name.acceptances", &single::ACCEPTANCES)]);
         variables.retain(|acceptances| acceptances.value != Datum::Nodes(NodeSet::default()));
         variables.extend(read(node, &[("field.decided", &single::DECIDED)]));
         return variables;
@@ -56,18 +56,18 @@ fn volatile_single(node: &NodeFacts) -> Vec<Variable> {
         Variable::new("inspect.name.client-value", proposer_part(node, "wish")),
         Variable::new("field.promises", node.read(single::PROMISES.whole())),
     ];
-    if let Some((ballot, value)) = &node.of::<Paxos>().reported {
+    if let Some((ballot, value)) = &node.state_as::<Paxos>().highest_reported {
         let proposal = Datum::Record(vec![("ballot", (*ballot).into()), ("value", value.into())]);
         variables.push(Variable::new("inspect.name.highest-reported", proposal));
     }
 
-    if let Some(round) = node.of::<Paxos>().given_round {
+    if let Some(round) = node.state_as::<Paxos>().forced_round {
         variables.push(Variable::new("inspect.name.given-round", round));
     }
 
     // A node discards its count when it decides, and would then seem never to have had an acceptance.
     if node.read(single::DECIDED.whole()) == Datum::Nothing {
-        variables.extend(read(node, &[("inspect.name.acceptances", &single::HEARD)]));
+        variables.extend(read(node, &[("inspect.name.acceptances", &single::ACCEPTANCES)]));
     }
 
     let others = [("field.decided", &single::DECIDED), ("inspect.name.round-seen", &single::SEEN)];
@@ -93,7 +93,7 @@ fn volatile_multi(node: &NodeFacts) -> Vec<Variable> {
         ("inspect.name.round-seen", &multi::SEEN),
     ];
     let mut variables = vec![Variable::new("inspect.name.own-ballot", proposer_part(node, "ballot"))];
-    if node.of::<MultiPaxos>().has_elections() && node.activity() == Activity::Rests {
+    if node.state_as::<MultiPaxos>().has_elections() && node.activity() == Activity::Following {
         variables.extend(read(node, &[("inspect.name.known-leader", &multi::LEADER)]));
     }
     variables.extend(read(node, &others));
@@ -114,13 +114,16 @@ fn fields_multi(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
 fn compare_single(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
     let ballot = as_ballot(message.field("ballot"))?;
     let comparison = match field {
-        "ballot" if *message.kind() == ACCEPTED => {
-            acceptances(receiver, &single::HEARD, ballot.key(), receiver.read(single::DECIDED.whole()))?
-        }
+        "ballot" if *message.kind() == ACCEPTED => acceptances(
+            receiver,
+            &single::ACCEPTANCES,
+            ballot.to_key(),
+            receiver.read(single::DECIDED.whole()),
+        )?,
         "ballot" => compare_ballot(message, receiver)?,
         "accepted_ballot" => {
-            let reported = receiver.of::<Paxos>().reported.as_ref();
-            Comparison::with("inspect.name.highest-reported", reported.map(|(ballot, _)| *ballot))
+            let highest_reported = receiver.state_as::<Paxos>().highest_reported.as_ref();
+            Comparison::with("inspect.name.highest-reported", highest_reported.map(|(ballot, _)| *ballot))
         }
         "value" if *message.kind() == PROPOSE => {
             Comparison::with("inspect.name.accepted-value", receiver.read(single::ACCEPTED_VALUE.whole()))
@@ -135,7 +138,7 @@ fn compare_multi(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -
     let slot = number(message, "slot");
     let comparison = match field {
         "slot" if *message.kind() == ACCEPTED => {
-            acceptances(receiver, &multi::HEARD, slot?, in_slot(receiver, &multi::DECIDED, slot?))?
+            acceptances(receiver, &multi::ACCEPTANCES, slot?, in_slot(receiver, &multi::DECIDED, slot?))?
         }
         "ballot" => compare_ballot(message, receiver)?,
         "value" if *message.kind() == PROPOSE => {
@@ -184,7 +187,7 @@ fn compare_ballot(message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Com
 /// with its `decision`.
 fn acceptances(learner: &NodeFacts, tally: &Field, key: u64, decision: Datum) -> Option<Comparison> {
     let is_counted =
-        |node: &NodeId| (tally.read)(learner.any_state(), Selector::NodeIn(*node, key)).is_truthy();
+        |node: &NodeId| (tally.read)(learner.any_state(), Selector::NodeInEpoch(*node, key)).is_truthy();
     let counted: NodeSet = NodeId::all(MAX_NODES).filter(is_counted).collect();
     (decision == Datum::Nothing).then(|| Comparison::with("inspect.name.acceptances", counted))
 }

@@ -1,6 +1,6 @@
 //! What the receiver of a message would do with it now. The real handler runs on a copy of the cluster.
 
-use crate::account::{Account, Form, Sentence, Weight};
+use crate::account::{Form, Sentence, StepDescription, Weight};
 use crate::history::History;
 use crate::i18n::MessageCatalog;
 use crate::model::{AnyInFlight, Event, Rule, UiText};
@@ -11,36 +11,36 @@ use crate::sim::{Refusal, Simulation, Step};
 #[derive(Clone, Debug)]
 pub struct Prediction {
     /// The account of the delivery, or why the message cannot arrive.
-    result: Result<Box<Account>, UiText>,
+    result: Result<Box<StepDescription>, UiText>,
     /// The milliseconds until the message is due, if its link is slow.
     delay_ms: Option<u64>,
 }
 
 impl Prediction {
     pub(super) fn of(flight: &AnyInFlight, history: &History) -> Prediction {
-        let mut copy = history.present().fork();
+        let mut copy = history.cluster().fork();
         let result = match deliver(flight, &mut *copy) {
-            Ok(step) => Ok(Box::new(Account::of_preview(history, &step, &*copy))),
-            Err(_) => Err(obstacle(flight, history.present())),
+            Ok(step) => Ok(Box::new(StepDescription::of_preview(history, &step, &*copy))),
+            Err(_) => Err(obstacle(flight, history.cluster())),
         };
 
-        let facts = history.present().facts();
+        let facts = history.cluster().facts();
         let link = (flight.message().from(), flight.message().to());
-        let is_slow = facts.slow.iter().any(|(slowed, _)| *slowed == link);
+        let is_slow = facts.slow_links.iter().any(|(slowed, _)| *slowed == link);
         let is_waiting = is_slow && !flight.held && flight.due > facts.time;
         Prediction { result, delay_ms: is_waiting.then(|| flight.due - facts.time) }
     }
 
     /// The step that the receiver would take. `None` if the message cannot arrive.
     pub fn step(&self) -> Option<&Step> {
-        self.result.as_ref().ok().map(|account| &account.step)
+        self.result.as_ref().ok().map(|description| &description.step)
     }
 
     /// The receiver's main action, or why the message cannot arrive.
     pub fn headline(&self, catalog: &MessageCatalog) -> String {
         match &self.result {
-            Ok(account) => {
-                let outcome = account.main().outcome(Form::Full).render(catalog);
+            Ok(description) => {
+                let outcome = description.main().outcome(Form::Full).render(catalog);
                 catalog.fill("inspect.if-it-arrives", &[("outcome", outcome.into())])
             }
             Err(obstacle) => catalog.format(obstacle),
@@ -49,11 +49,11 @@ impl Prediction {
 
     /// The sentences that may follow the headline: its cause, what else the receiver would change, and any delay.
     pub fn details(&self, catalog: &MessageCatalog) -> Vec<String> {
-        let Ok(account) = &self.result else { return Vec::new() };
-        let main = account.main();
+        let Ok(description) = &self.result else { return Vec::new() };
+        let main = description.main();
 
         let mut sentences: Vec<Sentence> = main.cause().into_iter().collect();
-        for other in account.statements() {
+        for other in description.statements() {
             if !std::ptr::eq(other, main) && other.weight >= Weight::Change {
                 sentences.push(other.outcome(Form::Brief));
             }
@@ -66,14 +66,14 @@ impl Prediction {
 
     /// The rule by which the receiver would rightly refuse the request.
     pub(super) fn refusing_rule(&self) -> Option<&'static Rule> {
-        let account = self.result.as_ref().ok().filter(|_| !self.is_faulty())?;
-        let refuses = account.step.sent.iter().any(|reply| is_rejection(&**reply));
-        account.actions.last()?.rule.filter(|_| refuses)
+        let description = self.result.as_ref().ok().filter(|_| !self.is_faulty())?;
+        let refuses = description.step.sent.iter().any(|reply| is_rejection(&**reply));
+        description.actions.last()?.rule.filter(|_| refuses)
     }
 
     /// Whether the receiver would break a rule or violate a guarantee.
     pub(crate) fn is_faulty(&self) -> bool {
-        self.step().is_some_and(|step| step.is_irregular() || !step.is_correct())
+        self.step().is_some_and(|step| step.breaks_rule() || !step.is_correct())
     }
 }
 

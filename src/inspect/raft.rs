@@ -16,15 +16,15 @@ fn persistent(node: &NodeFacts) -> Vec<Variable> {
         node,
         &[("inspect.name.current-term", &TERM), ("field.vote", &fields::VOTE), ("field.log", &LOG)],
     );
-    if let Some(snapshot) = node.of::<Raft>().disk.snapshot() {
+    if let Some(snapshot) = node.state_as::<Raft>().disk.snapshot() {
         variables.push(Variable::new("field.snapshot", snapshot));
     }
     variables
 }
 
 fn volatile(node: &NodeFacts) -> Vec<Variable> {
-    let raft: &Raft = node.of();
-    let mut variables = vec![Variable::new("field.role", node.status.word)];
+    let raft: &Raft = node.state_as();
+    let mut variables = vec![Variable::new("field.role", node.status.role_key)];
 
     variables.extend(match raft.role {
         Role::Follower => read(node, &[("inspect.name.known-leader", &LEADER)]),
@@ -54,9 +54,9 @@ fn message_fields(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
 }
 
 fn compare(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
-    let raft: &Raft = receiver.of();
+    let raft: &Raft = receiver.state_as();
     let from = message.from();
-    let role = || Comparison::with("field.role", receiver.status.word);
+    let role = || Comparison::with("field.role", receiver.status.role_key);
     let of_sender = |key: &'static str| UiText::plain(key).with("node", from);
 
     let comparison = match field {
@@ -166,7 +166,7 @@ fn compare_previous_term(message: &dyn AnyEnvelope, raft: &Raft) -> Option<Compa
 /// The receiver's first entry that conflicts with one in the message.
 fn find_conflict(message: &dyn AnyEnvelope, raft: &Raft) -> Option<Comparison> {
     let Datum::Entries(entries) = message.field("entries")? else { return None };
-    let own = term_at(entries.conflict(&raft.disk.log)?, raft)?;
+    let own = term_at(entries.first_conflict(&raft.disk.log)?, raft)?;
     Some(own.notes("inspect.check.conflict"))
 }
 

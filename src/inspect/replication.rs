@@ -5,7 +5,7 @@ use super::node::read;
 use super::{Guide, Variable};
 use crate::model::{Activity, AnyEnvelope, Datum, NodeFacts, UiText};
 use crate::protocol::active::fields as active;
-use crate::protocol::passive::fields::{HEARD, NUMBER, STORE, VIEW};
+use crate::protocol::passive::fields::{BACKUP_ACKS, STORE, VIEW, WRITE_COUNT};
 use crate::protocol::passive::message::UPDATE;
 use std::cmp::Ordering;
 
@@ -13,7 +13,7 @@ pub(super) static PASSIVE: Guide = Guide {
     fields: |message| renamed(message, &[("number", "version"), ("store", "data")]),
     compare,
     persistent: |node| {
-        read(node, &[("field.view", &VIEW), ("field.number", &NUMBER), ("field.store", &STORE)])
+        read(node, &[("field.view", &VIEW), ("field.number", &WRITE_COUNT), ("field.store", &STORE)])
     },
     volatile,
 };
@@ -27,13 +27,13 @@ pub(super) static ACTIVE: Guide = Guide {
 };
 
 fn volatile(node: &NodeFacts) -> Vec<Variable> {
-    let is_backup = node.activity() == Activity::Rests;
-    if is_backup { Vec::new() } else { read(node, &[("inspect.name.acknowledged", &HEARD)]) }
+    let is_backup = node.activity() == Activity::Following;
+    if is_backup { Vec::new() } else { read(node, &[("inspect.name.acknowledged", &BACKUP_ACKS)]) }
 }
 
 fn compare(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
     let Datum::Number(view) = receiver.read(VIEW.whole()) else { return None };
-    let Datum::Number(version) = receiver.read(NUMBER.whole()) else { return None };
+    let Datum::Number(version) = receiver.read(WRITE_COUNT.whole()) else { return None };
     let view_order = number(message, "view")?.cmp(&view);
     let is_update = *message.kind() == UPDATE;
 
@@ -59,7 +59,7 @@ fn compare(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Opti
         }
         "version" => {
             let label = UiText::plain("inspect.name.acknowledged-by").with("node", message.from());
-            Comparison::with(label, receiver.read(HEARD.node(message.from())))
+            Comparison::with(label, receiver.read(BACKUP_ACKS.node(message.from())))
         }
         "data" => Comparison::with("field.store", receiver.read(STORE.whole())),
         _ => return None,

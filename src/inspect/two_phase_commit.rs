@@ -6,15 +6,15 @@ use super::{Guide, Variable};
 use crate::model::{AnyEnvelope, Datum, NodeFacts, UiText};
 use crate::protocol::two_phase_commit::fields::{AMOUNT, LOCK, OPEN, YES};
 use crate::protocol::two_phase_commit::message::parse_balance_command;
-use crate::protocol::two_phase_commit::{Server, TransactionState};
+use crate::protocol::two_phase_commit::{TransactionState, TwoPhaseCommit};
 
 pub(super) static GUIDE: Guide =
     Guide { fields: |message| renamed(message, &[("text", "change")]), compare, persistent, volatile };
 
 fn persistent(node: &NodeFacts) -> Vec<Variable> {
-    let server: &Server = node.of();
+    let server: &TwoPhaseCommit = node.state_as();
     let mut variables = Vec::new();
-    if !server.coordinates() {
+    if !server.is_coordinator() {
         variables = read(node, &[("field.balance", &AMOUNT), ("inspect.name.prepared-change", &LOCK)]);
     }
 
@@ -24,7 +24,7 @@ fn persistent(node: &NodeFacts) -> Vec<Variable> {
 }
 
 fn volatile(node: &NodeFacts) -> Vec<Variable> {
-    if !node.of::<Server>().coordinates() {
+    if !node.state_as::<TwoPhaseCommit>().is_coordinator() {
         return Vec::new();
     }
     read(node, &[("inspect.name.open", &OPEN), ("field.yes", &YES)])
@@ -32,10 +32,10 @@ fn volatile(node: &NodeFacts) -> Vec<Variable> {
 
 /// The coordinator writes no abort record, so its disk cannot tell an open transaction from an aborted one.
 fn record_name(state: TransactionState) -> Datum {
-    Datum::Word(match state {
+    Datum::Keyword(match state {
         TransactionState::Begun => "inspect.no-commit-record",
-        TransactionState::Yes(_) => "phrase.state-yes",
-        TransactionState::No => "phrase.state-no",
+        TransactionState::VotedYes(_) => "phrase.state-yes",
+        TransactionState::VotedNo => "phrase.state-no",
         TransactionState::Commit | TransactionState::Committing(_) => "phrase.state-commit",
         TransactionState::Abort => "phrase.state-abort",
     })
@@ -43,7 +43,7 @@ fn record_name(state: TransactionState) -> Datum {
 
 fn compare(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Comparison> {
     let transaction = number(message, "transaction")?;
-    let record = receiver.of::<Server>().state_of(transaction);
+    let record = receiver.state_as::<TwoPhaseCommit>().state_of(transaction);
 
     match (field, record) {
         ("transaction", Some(TransactionState::Begun)) => {
@@ -60,10 +60,10 @@ fn compare(field: &str, message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Opti
 
 fn compare_change(prepare: &dyn AnyEnvelope, participant: &NodeFacts) -> Option<Comparison> {
     let change = parse_balance_command(&prepare.field("text")?.to_string())?;
-    let server: &Server = participant.of();
+    let server: &TwoPhaseCommit = participant.state_as();
     let own = Comparison::with("field.balance", server.balance());
 
-    if let Some(other) = server.prepared() {
+    if let Some(other) = server.transaction_in_doubt() {
         return Some(own.fails(UiText::plain("inspect.check.locked").with("transaction", other)));
     }
     Some(match server.balance().checked_add(change) {

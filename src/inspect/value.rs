@@ -3,7 +3,7 @@
 use super::Variable;
 use crate::i18n::MessageCatalog;
 use crate::model::labels::NO_OP;
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 use crate::model::{Datum, Entries, Entry};
 
 /// Writes values in one language and at one length.
@@ -40,7 +40,7 @@ impl<'a> ValueWriter<'a> {
             Datum::PerNode(numbers) => {
                 join(numbers.iter().map(|(node, number)| format!("{node}:{number}")), " ")
             }
-            Datum::Word(key) => self.catalog.get(key).into(),
+            Datum::Keyword(key) => self.catalog.get(key).into(),
             Datum::Entries(entries) => self.entries(entries),
             Datum::Commands(log) => self.entries(&log.slice(0, log.last_index())),
             Datum::List(items) => self.list(items, |item| self.value(item)),
@@ -49,7 +49,7 @@ impl<'a> ValueWriter<'a> {
             }
             Datum::Store(store) => {
                 let pairs: Vec<_> = store.iter().collect();
-                self.list(&pairs, |(key, value)| format!("{}={value}", plain(key)))
+                self.list(&pairs, |(key, value)| format!("{}={value}", escape_controls(key)))
             }
             Datum::Record(parts) => match &parts[..] {
                 [("ballot", ballot), ("value", value)] => format!("{} ({ballot})", self.slot(value)),
@@ -72,13 +72,15 @@ impl<'a> ValueWriter<'a> {
     /// Log entries. Those of one term share its number: `x=1, x=2 (term 1), x=3 (term 2)`.
     fn entries(self, entries: &Entries) -> String {
         let omitted = entries.len().saturating_sub(self.max_items as u64);
-        let written = entries.starting_after(entries.after() + omitted).to_vec();
+        let written = entries.starting_after(entries.prev_index() + omitted).to_vec();
         let written: Vec<Entry> = written.into_iter().map(|(_, entry)| entry).collect();
 
         let mut groups = Vec::new();
         for group in written.chunk_by(|entry, next| entry.term == next.term) {
-            let commands =
-                join(group.iter().map(|entry| plain(entry.command.as_deref().unwrap_or(NO_OP))), ", ");
+            let commands = join(
+                group.iter().map(|entry| escape_controls(entry.command.as_deref().unwrap_or(NO_OP))),
+                ", ",
+            );
             groups.push(match group[0].term {
                 // The protocol has no terms.
                 0 => commands,

@@ -32,9 +32,9 @@ pub struct TraceNote {
     /// The line number, counted from 1.
     pub line: usize,
     /// The description of the problem.
-    pub trouble: Box<Diagnostic>,
+    pub diagnostic: Box<Diagnostic>,
     /// Whether it prevented steps from being checked.
-    pub hides: bool,
+    pub prevents_checks: bool,
 }
 
 impl fmt::Display for TraceNote {
@@ -44,7 +44,7 @@ impl fmt::Display for TraceNote {
             "{}:{}: {}",
             self.file,
             self.line,
-            describe::diagnostic(&self.trouble, Language::En.catalog())
+            describe::diagnostic(&self.diagnostic, Language::En.catalog())
         )
     }
 }
@@ -55,8 +55,8 @@ fn read_error(name: &str, line: usize, error: &io::Error) -> TraceNote {
     TraceNote {
         file: name.into(),
         line,
-        trouble: Box::new(files::io_error("error.read", name, error)),
-        hides: true,
+        diagnostic: Box::new(files::io_error("error.read", name, error)),
+        prevents_checks: true,
     }
 }
 
@@ -264,13 +264,13 @@ impl TraceFile {
     pub fn read_header(&mut self, reader: &mut TraceReader, order: LineOrder) -> Result<(), TraceNote> {
         let first = self.next_as_written()?;
         if self.is_document && !first.as_ref().is_some_and(|line| is_header(&line.text)) {
-            let note = self.note(Diagnostic::plain("error.record-spread"));
+            let note = self.note(Diagnostic::from_key("error.record-spread"));
             return Err(TraceNote { line: self.first_skipped, ..note });
         }
 
         let Some(JsonLine { text: header, .. }) = first else {
             let key = if self.line == 0 { "error.record-empty" } else { "error.record-none" };
-            return Err(TraceNote { line: 1, ..self.note(Diagnostic::plain(key)) });
+            return Err(TraceNote { line: 1, ..self.note(Diagnostic::from_key(key)) });
         };
         if order == LineOrder::ByTime {
             self.reorder_buffer =
@@ -284,18 +284,26 @@ impl TraceFile {
 
     /// A note about the current line, which prevents steps from being checked.
     fn note(&self, error: Diagnostic) -> TraceNote {
-        TraceNote { file: self.name.clone(), line: self.line.max(1), trouble: Box::new(error), hides: true }
+        TraceNote {
+            file: self.name.clone(),
+            line: self.line.max(1),
+            diagnostic: Box::new(error),
+            prevents_checks: true,
+        }
     }
 
     /// Notes about skipped lines.
     pub fn skipped_notes(&self) -> Vec<TraceNote> {
         let mut notes = Vec::new();
         if self.is_truncated {
-            notes.push(TraceNote { hides: false, ..self.note(Diagnostic::plain("error.record-cut")) });
+            notes.push(TraceNote {
+                prevents_checks: false,
+                ..self.note(Diagnostic::from_key("error.record-cut"))
+            });
         }
         if self.skipped_count > 0 {
-            let error = Diagnostic::plain("error.record-skipped").with("count", self.skipped_count);
-            notes.push(TraceNote { line: self.first_skipped, hides: false, ..self.note(error) });
+            let error = Diagnostic::from_key("error.record-skipped").with("count", self.skipped_count);
+            notes.push(TraceNote { line: self.first_skipped, prevents_checks: false, ..self.note(error) });
         }
         notes
     }
@@ -342,7 +350,7 @@ impl TraceFile {
             // Two different values could otherwise be read alike.
             let text: String = self.renames.apply(object).into();
             if has_invalid_bytes && has_damaged_field(&text) {
-                return Err(self.note(Diagnostic::plain("error.utf8")));
+                return Err(self.note(Diagnostic::from_key("error.utf8")));
             }
             return Ok(Some(JsonLine { number: self.line, text }));
         }
@@ -360,7 +368,7 @@ impl TraceFile {
         self.line += 1;
         if self.buffer.len() > MAX_LINE_BYTES {
             let megabytes = MAX_LINE_BYTES >> 20;
-            return Err(self.note(Diagnostic::plain("error.record-long").with("most", megabytes)));
+            return Err(self.note(Diagnostic::from_key("error.record-long").with("most", megabytes)));
         }
         Ok(true)
     }

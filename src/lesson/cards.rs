@@ -183,8 +183,8 @@ impl LessonCard {
 
         // Built-in lessons are written for the newest format, so no other needs to be tried.
         match read_as(self.file, RunFormat::CURRENT) {
-            (Some(lesson), faults) if faults.is_empty() => Arc::new(lesson),
-            (_, faults) => panic!("a test reads every lesson; {}: {faults:?}", self.id),
+            (Some(lesson), problems) if problems.is_empty() => Arc::new(lesson),
+            (_, problems) => panic!("a test reads every lesson; {}: {problems:?}", self.id),
         }
     }
 

@@ -5,8 +5,8 @@
 //! fewest faults. If several tie and the lesson plays differently in them, its format cannot be told, and it gets a
 //! notice. A tie goes to format 3, the last that saved lessons without one, then to later formats, and then to earlier ones.
 
-use super::check::prove;
-use super::file::Fault;
+use super::check::check;
+use super::file::LessonProblem;
 use super::format::Lesson;
 use super::library::is_built_in;
 use super::playthrough::{PlayedTask, Playthrough};
@@ -43,7 +43,7 @@ struct Trial {
 
 impl Lesson {
     /// Parses as much of a file as possible: the lesson, if it can be played, and all errors.
-    pub fn read_on(bytes: &[u8]) -> (Option<Lesson>, Vec<Fault>) {
+    pub fn parse_leniently(bytes: &[u8]) -> (Option<Lesson>, Vec<LessonProblem>) {
         let newest = read_as(bytes, RunFormat::CURRENT);
         let (Some(lesson), _) = &newest else { return newest };
         let commands = commands(lesson);
@@ -55,7 +55,7 @@ impl Lesson {
         let oldest = oldest_format(lesson).max(migrate::oldest_format(commands.iter().map(String::as_str)));
         let best = best_trials(bytes, &candidates, oldest);
         let Some(chosen) = preferred(&best) else { return newest };
-        let (lesson, faults) = read_as(bytes, chosen.format);
+        let (lesson, problems) = read_as(bytes, chosen.format);
 
         let rival = best.iter().find(|trial| trial.fingerprint != chosen.fingerprint);
         if let (Some(lesson), Some(rival)) = (&lesson, rival) {
@@ -64,7 +64,7 @@ impl Lesson {
                 .with("other", rival.format.number());
             lesson.file.format_notice.get_or_init(|| notice);
         }
-        (lesson, faults)
+        (lesson, problems)
     }
 
     /// The notice for a lesson whose format cannot be told.
@@ -73,24 +73,24 @@ impl Lesson {
     }
 
     /// The same notice as a warning at the `[cluster]` table, where the format belongs.
-    pub(super) fn format_warning(&self) -> Option<Fault> {
+    pub(super) fn format_warning(&self) -> Option<LessonProblem> {
         let table = self.file.text().find("\n[cluster]").map_or(0, |newline| newline + 1);
-        Some(self.file.say(&(table..table), self.format_notice()?))
+        Some(self.file.error_at(&(table..table), self.format_notice()?))
     }
 }
 
 /// The commands that set up the lesson's clusters, and those that it runs.
 fn commands(lesson: &Lesson) -> Vec<String> {
     let twins = (0..lesson.tasks.len()).filter_map(|task| lesson.twin_at(task)).map(|twin| &twin.setup);
-    let clusters = twins.chain([&lesson.setup]).map(|setup| setup.line());
-    let task_commands = lesson.tasks.iter().flat_map(|task| task.lines());
-    let commands = lesson.start.iter().chain(task_commands).map(|command| command.written.get_ref());
+    let clusters = twins.chain([&lesson.setup]).map(|setup| setup.cluster_command());
+    let task_commands = lesson.tasks.iter().flat_map(|task| task.commands());
+    let commands = lesson.start.iter().chain(task_commands).map(|command| command.source.get_ref());
     clusters.chain(commands.cloned()).collect()
 }
 
 /// The formats in which the lesson could behave differently, newest first. Empty if its format is known.
 fn candidates(lesson: &Lesson, commands: &[String]) -> Vec<RunFormat> {
-    let candidates = RunFormat::candidates(commands.iter().map(String::as_str));
+    let candidates = RunFormat::distinct_for(commands.iter().map(String::as_str));
     if candidates.len() < 2 || names_format(lesson) || is_built_in(&lesson.file) {
         return Vec::new();
     }
@@ -141,12 +141,12 @@ fn preferred(trials: &[Trial]) -> Option<&Trial> {
 impl Trial {
     /// `None` if the lesson cannot even start in this format.
     fn run(bytes: &[u8], format: RunFormat) -> Option<Trial> {
-        let (lesson, read_faults) = read_as(bytes, format);
+        let (lesson, read_problems) = read_as(bytes, format);
         let lesson = Arc::new(lesson?);
         let (play, stopped) = Playthrough::play(&lesson).ok()?;
 
-        let faults = read_faults.len() + prove(&lesson, WITHOUT_SEARCHES).faults.len();
-        let misfit = Misfit { stops_early: stopped.is_some(), faults };
+        let problems = read_problems.len() + check(&lesson, WITHOUT_SEARCHES).problems.len();
+        let misfit = Misfit { stops_early: stopped.is_some(), faults: problems };
         Some(Trial { format, misfit, fingerprint: fingerprint(play.played_tasks()) })
     }
 }
@@ -174,7 +174,7 @@ fn with_twin(facts: &Facts) -> impl Iterator<Item = &Facts> {
 }
 
 fn hash_cluster(facts: &Facts, hasher: &mut SipHasher13) {
-    (facts.step, facts.time, facts.sent).hash(hasher);
+    (facts.step, facts.time, facts.sent_count).hash(hasher);
     for node in &facts.nodes {
         let fields: Vec<(&str, Datum)> = node.fields().collect();
         format!("{fields:?}").hash(hasher);

@@ -41,19 +41,20 @@ impl Lesson {
         let tasks = std::iter::once(&self.tasks[task]).chain(&self.tasks);
 
         let mut values = Vec::new();
-        for command in tasks.flat_map(|task| task.lines()) {
-            if let ScriptCommand::Event(Event::Request(_, value)) = &command.line {
+        for command in tasks.flat_map(|task| task.commands()) {
+            if let ScriptCommand::Event(Event::Request(_, value)) = &command.command {
                 values.push(value.to_string());
             }
         }
 
-        let is_unused = |value: &str| facts.clients.newest().all(|(_, request)| &*request.command != value);
+        let is_unused =
+            |value: &str| facts.clients.newest_first().all(|(_, request)| &*request.command != value);
         if let Some(value) = values.iter().find(|value| is_unused(value)) {
             return Some(value.clone());
         }
 
-        let (account, _) = values.first()?.split_once("+=")?;
-        let mut deposits = (1..=facts.clients.len() + 1).map(|tens| format!("{account}+={tens}0"));
+        let (description, _) = values.first()?.split_once("+=")?;
+        let mut deposits = (1..=facts.clients.len() + 1).map(|tens| format!("{description}+={tens}0"));
         deposits.find(|deposit| is_unused(deposit))
     }
 }

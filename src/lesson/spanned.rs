@@ -57,30 +57,30 @@ pub struct Prose {
     /// The parsed text.
     pub text: Text,
     /// The source text and its span.
-    pub written: Spanned<String>,
+    pub source: Spanned<String>,
 }
 
 /// A script command, with its location in the file.
 #[derive(Clone, Debug)]
 pub struct SpannedCommand {
     /// The parsed command.
-    pub line: ScriptCommand,
+    pub command: ScriptCommand,
     /// The source text and its span.
-    pub written: Spanned<String>,
+    pub source: Spanned<String>,
 }
 
 /// An expression with its span in the file.
 #[derive(Debug)]
 pub struct SpannedExpr {
     /// The compiled expression.
-    pub question: CompiledExpr,
+    pub compiled: CompiledExpr,
     /// The source text and its span.
-    pub written: Spanned<String>,
+    pub source: Spanned<String>,
 }
 
 impl SpannedExpr {
     pub(super) fn compiled(&self) -> &CompiledExpr {
-        &self.question
+        &self.compiled
     }
 
     /// Whether the expression holds in a state. False if it cannot be evaluated there.

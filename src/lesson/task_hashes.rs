@@ -31,7 +31,7 @@ impl LessonRecord {
         // A translation may have put another language first.
         let has_stored_text = |task: &&Task| {
             let stored_hash = stored.get(task.id.get_ref()).and_then(toml::Value::as_str);
-            task.text.all().any(|(_, text)| stored_hash == Some(&hash(text.written.get_ref())))
+            task.text.all().any(|(_, text)| stored_hash == Some(&hash(text.source.get_ref())))
         };
         let matching = lesson.tasks.iter().filter(has_stored_text).count();
         Some(2 * matching > stored.len())
@@ -42,7 +42,7 @@ impl LessonRecord {
 fn task_hashes(lesson: &Lesson) -> toml::Table {
     let hashes = lesson.tasks.iter().filter_map(|task| {
         let (_, text) = task.text.all().next()?;
-        Some((task.id.get_ref().clone(), hash(text.written.get_ref()).into()))
+        Some((task.id.get_ref().clone(), hash(text.source.get_ref()).into()))
     });
     hashes.collect()
 }

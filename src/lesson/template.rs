@@ -25,11 +25,11 @@ pub fn new(
     catalog: &MessageCatalog,
 ) -> Result<String, Diagnostic> {
     if !is_id(id) {
-        return Err(Diagnostic::word("lesson.id", id));
+        return Err(Diagnostic::about_word("lesson.id", id));
     }
     let chapter = chapter.unwrap_or(chapter_of(setup));
     if !CHAPTERS.contains(&chapter) {
-        return Err(Diagnostic::unknown("lesson.word", chapter, CHAPTERS));
+        return Err(Diagnostic::unknown_word("lesson.word", chapter, CHAPTERS));
     }
     Ok(render(id, chapter, &cluster_table::<&str>(setup, &[]), None, catalog))
 }
@@ -50,7 +50,7 @@ pub fn of_run(session: &Session, name: &str, catalog: &MessageCatalog) -> String
 fn beats(session: &Session) -> Vec<Vec<String>> {
     let mut beats: Vec<Vec<String>> = Vec::new();
     let mut pending = Vec::new();
-    for line in session.path_lines() {
+    for line in session.path_commands() {
         let is_time = line.starts_with("at ");
         let is_delivery = line.starts_with("deliver ");
         pending.push(line);
@@ -96,23 +96,23 @@ fn render(
 
 /// The table `[cluster]` for a setup.
 pub(super) fn cluster_table<T: AsRef<str>>(setup: &Setup, start: &[T]) -> String {
-    let Config { nodes, seed, secret, .. } = setup.config;
+    let Config { nodes, seed, hides_bugs, .. } = setup.config;
     let name = setup.profile().name;
     let mut text = format!("[cluster]\nprotocol = \"{name}\"\nnodes = {nodes}\nseed = {seed}\n");
     text.push_str(&format!("format = {}\n", setup.config.format.number()));
 
     // Only the settings that differ from their defaults are written.
-    for choice in setup.profile().choices {
+    for choice in setup.profile().options {
         let value = choice.get(&setup.config);
         if value != choice.get(&Config::default()) {
             text.push_str(&format!("options.{} = {}\n", choice.name, quoted(&value.to_string())));
         }
     }
-    if !setup.broken.is_empty() {
-        let broken: Vec<&str> = setup.broken.iter().map(|bug| bug.name).collect();
+    if !setup.injected_bugs.is_empty() {
+        let broken: Vec<&str> = setup.injected_bugs.iter().map(|bug| bug.name).collect();
         text.push_str(&format!("broken = {}\n", toml_array(&broken)));
     }
-    if secret {
+    if hides_bugs {
         text.push_str("secret = true\n");
     }
     if !start.is_empty() {

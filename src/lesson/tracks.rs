@@ -14,14 +14,14 @@ struct Tracks {
     /// The steps of the short track. Each is the id of a lesson, or `practice PROTOCOL`.
     exam: Vec<String>,
     #[serde(rename = "outage")]
-    outages: Vec<Outage>,
+    outages: Vec<Incident>,
     #[serde(rename = "subject")]
     subjects: Vec<ExamSubject>,
 }
 
 /// An outage, a bug or a what-if, and what to know before playing it.
 #[derive(Debug, Deserialize)]
-pub(crate) struct Outage {
+pub(crate) struct Incident {
     /// The name of its [script](crate::session::incidents).
     pub name: String,
     /// Where it was observed, as the suffix of the catalog key `outage.seen-<seen>`.
@@ -35,7 +35,7 @@ pub(crate) struct Outage {
     pub options: Vec<String>,
 }
 
-impl Outage {
+impl Incident {
     /// Says whether it happened in production, and which lesson it needs.
     pub fn preface(&self, catalog: &MessageCatalog) -> String {
         let seen = catalog.get(&format!("outage.seen-{}", self.seen)).to_string();
@@ -95,12 +95,12 @@ pub(crate) fn after(id: &str) -> Option<&'static LessonCard> {
 }
 
 /// The outages in the order of their track, which starts with the easiest one that happened in production.
-pub(crate) fn outages() -> impl Iterator<Item = &'static Outage> {
+pub(crate) fn outages() -> impl Iterator<Item = &'static Incident> {
     tracks().outages.iter()
 }
 
 /// The outage with this name.
-pub(crate) fn outage(name: &str) -> Option<&'static Outage> {
+pub(crate) fn outage(name: &str) -> Option<&'static Incident> {
     outages().find(|outage| outage.name == name)
 }
 

@@ -16,8 +16,10 @@ use super::operation::{Action, Initial, Operation};
 use super::register::Register;
 use super::store::Store;
 use crate::model::linearizability::budget::{Budget, Limit};
-use crate::model::linearizability::object::{Call, NEVER, Object};
-use crate::model::linearizability::search::{FinalState, find, is_refuted, linearization_points};
+use crate::model::linearizability::object::{Call, NEVER_ANSWERED, SequentialSpec};
+use crate::model::linearizability::search::{
+    FinalState, find_linearization, is_refuted, linearization_points,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The states that each key may try per round, beyond one for each operation. The short rounds keep a hard key from
@@ -302,7 +304,7 @@ impl<'a> Part<'a> {
             calls.push(Call {
                 number: index as u64,
                 invoked_at: operation.start,
-                responded_at: end.unwrap_or(NEVER),
+                responded_at: end.unwrap_or(NEVER_ANSWERED),
                 effect,
                 // Only a simulated run knows where in the log an operation was committed.
                 log_index: 0,
@@ -349,7 +351,7 @@ impl<'a> Part<'a> {
 }
 
 /// Searches for a valid order of some calls. It may try `max_states` states, and one more for each call.
-fn find_order<O: Object>(
+fn find_order<O: SequentialSpec>(
     object: &O,
     start: O::Value,
     calls: &[Call<O::Effect>],
@@ -361,7 +363,7 @@ fn find_order<O: Object>(
 
     // Keeping track of unanswered operations is what makes a search large, and a violation often does not depend on
     // that. So before a long search, a cheaper one tries to refute the history without it.
-    if max_states > SHORT_SEARCH && calls.iter().any(|call| call.responded_at == NEVER) {
+    if max_states > SHORT_SEARCH && calls.iter().any(|call| call.responded_at == NEVER_ANSWERED) {
         budget.states = LONG_SEARCH.saturating_add(call_count);
         if is_refuted(object, &start_states, calls, budget) == Ok(true) {
             return Ok(Found::StuckAt(START_OF_TIME));
@@ -369,7 +371,7 @@ fn find_order<O: Object>(
     }
 
     budget.states = max_states.saturating_add(call_count);
-    let outcome = find(object, &start_states, calls, budget)?;
+    let outcome = find_linearization(object, &start_states, calls, budget)?;
     if outcome.final_states.is_empty() {
         return Ok(Found::StuckAt(outcome.explained_until));
     }

@@ -4,7 +4,7 @@
 //! history it is a guess: the store may start at 0, or still hold the values of an earlier run.
 
 use super::operation::{Action, InitialValue, Operation};
-use super::parse::History;
+use super::parse::ClientHistory;
 use super::reads::{Unwritten, precedes, repeats_values, unwritten};
 use super::rounding::longest_calls;
 use super::sequential::find_order;
@@ -23,7 +23,7 @@ pub(crate) struct InitialHint {
 }
 
 /// Tries the values that were read but never written as initial ones.
-pub(crate) fn reconsider_initial(history: &History, is_expired: &dyn Fn() -> bool) -> InitialHint {
+pub(crate) fn reconsider_initial(history: &ClientHistory, is_expired: &dyn Fn() -> bool) -> InitialHint {
     let reads: Vec<Unwritten<'_>> = unwritten(history).collect();
     let Some(first) = reads.first().filter(|first| !follows_write(first, history)) else {
         return InitialHint::default();
@@ -47,7 +47,7 @@ pub(crate) fn reconsider_initial(history: &History, is_expired: &dyn Fn() -> boo
 }
 
 /// Whether the initial value had been replaced before a read began.
-pub(super) fn follows_write(read: &Unwritten<'_>, history: &History) -> bool {
+pub(super) fn follows_write(read: &Unwritten<'_>, history: &ClientHistory) -> bool {
     let is_write =
         |operation: &&Operation| operation.key == read.key && matches!(operation.action, Action::Write(_));
     let mut writes = history.operations.iter().filter(is_write);
@@ -57,7 +57,7 @@ pub(super) fn follows_write(read: &Unwritten<'_>, history: &History) -> bool {
 /// Initial values with which a history passes: the first read's for all keys, or else each read's for its key.
 fn passing_values(
     reads: &[Unwritten<'_>],
-    history: &History,
+    history: &ClientHistory,
     is_expired: &dyn Fn() -> bool,
 ) -> Result<Option<Vec<InitialValue>>, Limit> {
     let first = &reads[0];

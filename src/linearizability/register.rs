@@ -8,7 +8,7 @@
 //! `c`, `ba` and `abc` are all [`Value::Other`].
 
 use super::operation::{Action, Operation};
-use crate::model::linearizability::object::{Object, Role};
+use crate::model::linearizability::object::{AccessKind, SequentialSpec};
 
 /// The value of a register, as far as any operation can tell.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -123,7 +123,7 @@ impl Value {
     }
 }
 
-impl<'a> Object for Register<'a> {
+impl<'a> SequentialSpec for Register<'a> {
     type Value = Value;
     type Effect = Effect<'a>;
 
@@ -143,16 +143,16 @@ impl<'a> Object for Register<'a> {
         }
     }
 
-    fn role(effect: &Effect<'a>) -> Role {
+    fn access_kind(effect: &Effect<'a>) -> AccessKind {
         match effect {
-            Effect::Read(_) | Effect::ReadOther(_) | Effect::Mismatch(_) => Role::Read,
-            Effect::Write(_) => Role::Overwrite,
-            Effect::Append(_) | Effect::Swap { .. } => Role::Update,
+            Effect::Read(_) | Effect::ReadOther(_) | Effect::Mismatch(_) => AccessKind::Read,
+            Effect::Write(_) => AccessKind::Overwrite,
+            Effect::Append(_) | Effect::Swap { .. } => AccessKind::Update,
         }
     }
 
     /// The one value that an effect needs. An empty text is not the only one, because `nil` reads as that too.
-    fn required(effect: &Effect<'a>) -> Option<Value> {
+    fn required_value(effect: &Effect<'a>) -> Option<Value> {
         match *effect {
             Effect::Read(value) | Effect::Swap { expected: value, .. } if !value.is_empty_text() => {
                 Some(value)
@@ -162,7 +162,7 @@ impl<'a> Object for Register<'a> {
     }
 
     /// The value after an effect, if that does not depend on the value before it.
-    fn assigned(effect: &Effect<'a>) -> Option<Value> {
+    fn assigned_value(effect: &Effect<'a>) -> Option<Value> {
         match *effect {
             Effect::Write(new) | Effect::Swap { new, .. } => Some(new),
             _ => None,

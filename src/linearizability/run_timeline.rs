@@ -16,7 +16,7 @@ impl Clients {
     /// Returns a label and a bar for each request that was not refused. Labels begin with a letter, from A. If
     /// `with_order` is set and the history is linearizable, dots mark when the requests take effect.
     pub(crate) fn timeline(&self, with_order: bool) -> Vec<(String, String)> {
-        let executed = self.newest().rev().filter(|(_, request)| request.may_have_executed());
+        let executed = self.newest_first().rev().filter(|(_, request)| request.may_have_executed());
         let (numbers, requests): (Vec<u64>, Vec<&Request>) = executed.take(MAX_REQUESTS).unzip();
         let intervals: Vec<Interval> = requests.iter().map(|request| interval(request)).collect();
 
@@ -36,18 +36,18 @@ impl Clients {
 
 /// The times of a request in half steps, so that one that is answered within a step still gets a bar.
 fn interval(request: &Request) -> Interval {
-    let request_step = request.asked.step;
-    let reply_step = request.reply().map(|reply| reply.when.step);
+    let request_step = request.made_at.step;
+    let reply_step = request.reply().map(|reply| reply.received_at.step);
     Interval { start: 2 * request_step, end: reply_step.map(|step| 2 * step + 1) }
 }
 
 fn label(letter: char, request: &Request) -> String {
     let command = Word(Some(&request.command));
-    let is_read = request.mode.is_some();
+    let is_read = request.read_mode.is_some();
     let label = if !is_read {
         format!("{letter} write {command}")
     } else if let Some(reply) = request.reply() {
-        let returned_value = StoreValue::of(&reply.done.held);
+        let returned_value = StoreValue::of(&reply.result.value);
         format!("{letter} read {command}={}", describe_value(returned_value))
     } else {
         format!("{letter} read {command}")

@@ -8,10 +8,10 @@
 use super::check::{Verdict, check};
 use super::client_order::is_in_client_order;
 use super::operation::{Initial, Operation};
-use super::parse::History;
+use super::parse::ClientHistory;
 use super::store::{Effects, Store, Values};
 use crate::model::linearizability::budget::{Budget, Limit};
-use crate::model::linearizability::object::Object;
+use crate::model::linearizability::object::SequentialSpec;
 use std::collections::BTreeSet;
 
 /// The most operations for which sequential consistency is checked in addition to linearizability.
@@ -25,7 +25,7 @@ pub(crate) type OrderSearch = Result<Option<Vec<usize>>, Limit>;
 
 /// Searches for an order of some operations, with the strongest property that can be judged in their history.
 pub(crate) fn find_order(
-    history: &History,
+    history: &ClientHistory,
     operations: &[Operation],
     initial: &Initial,
     is_expired: &dyn Fn() -> bool,

@@ -4,7 +4,7 @@
 
 use super::operation::{Initial, Operation};
 use super::register::{Effect, Register, Value};
-use crate::model::linearizability::object::{Object, Role};
+use crate::model::linearizability::object::{AccessKind, SequentialSpec};
 
 /// The value of each key.
 pub(super) type Values = Vec<Value>;
@@ -50,7 +50,7 @@ impl<'a> Store<'a> {
     }
 }
 
-impl<'a> Object for Store<'a> {
+impl<'a> SequentialSpec for Store<'a> {
     type Value = Values;
     type Effect = Effects<'a>;
 
@@ -63,17 +63,17 @@ impl<'a> Object for Store<'a> {
     }
 
     /// No write replaces the values of all keys, so none is an overwrite.
-    fn role(effects: &Effects<'a>) -> Role {
-        let only_reads = effects.iter().all(|(_, effect)| Register::role(effect) == Role::Read);
-        if only_reads { Role::Read } else { Role::Update }
+    fn access_kind(effects: &Effects<'a>) -> AccessKind {
+        let only_reads = effects.iter().all(|(_, effect)| Register::access_kind(effect) == AccessKind::Read);
+        if only_reads { AccessKind::Read } else { AccessKind::Update }
     }
 
     // The remaining methods only give the search hints for pruning. With several keys, there are none.
-    fn required(_: &Effects<'a>) -> Option<Values> {
+    fn required_value(_: &Effects<'a>) -> Option<Values> {
         None
     }
 
-    fn assigned(_: &Effects<'a>) -> Option<Values> {
+    fn assigned_value(_: &Effects<'a>) -> Option<Values> {
         None
     }
 

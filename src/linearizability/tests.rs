@@ -2,7 +2,7 @@
 
 use super::check::{FailingPrefix, Verdict, check_within};
 use super::operation::{Action, Initial, Operation};
-use super::parse::History;
+use super::parse::ClientHistory;
 use super::reads::open_reads;
 use super::timeline::timeline;
 use crate::model::linearizability::budget::{Budget, Limit};
@@ -275,7 +275,7 @@ fn an_open_read_may_return_exactly_the_values_of_all_valid_orders() {
             Verdict::Linearizable(order) => Ok(Some(order)),
             _ => Ok(None),
         };
-        let history = History { operations, ..History::default() };
+        let history = ClientHistory { operations, ..ClientHistory::default() };
         let order = find_order(&history.operations).unwrap();
         let values = order.map(|order| open_reads(&history, &order, &find_order, &|| false).remove(0).values);
         assert_eq!(BTreeSet::from_iter(values.unwrap_or_default()), expected, "{history:#?}");

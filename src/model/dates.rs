@@ -19,7 +19,7 @@ const DATES: [(&str, usize); 7] = [
 
 /// How a time is written. Times of different kinds cannot be compared.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Clock {
+pub(crate) enum TimeFormat {
     Number,
     Wall { has_date: bool, has_zone: bool },
 }
@@ -28,25 +28,25 @@ pub(crate) struct WallTime {
     /// Since 1970. A leap second repeats the second before it.
     pub nanoseconds: i64,
     /// The value of the last digit that is written, in nanoseconds.
-    pub last_digit: u64,
-    pub is_leap: bool,
+    pub precision_ns: u64,
+    pub is_leap_second: bool,
     /// Whether a 12-hour clock could show it: its hour is from 1 to 12, and it has neither a `T` nor a zone.
     pub fits_twelve_hours: bool,
-    pub clock: Clock,
+    pub format: TimeFormat,
 }
 
 impl WallTime {
     /// Since 1970, or since midnight if there is no date.
     pub(crate) fn milliseconds(&self) -> f64 {
-        let has_date = matches!(self.clock, Clock::Wall { has_date: true, .. });
+        let has_date = matches!(self.format, TimeFormat::Wall { has_date: true, .. });
         let origin = if has_date { 0 } else { DEFAULT_DAY.duration_since(EPOCH).as_secs() };
-        let seconds = self.nanoseconds / 1_000_000_000 + i64::from(self.is_leap) - origin;
+        let seconds = self.nanoseconds / 1_000_000_000 + i64::from(self.is_leap_second) - origin;
         seconds as f64 * 1e3 + (self.nanoseconds % 1_000_000_000) as f64 / 1e6
     }
 }
 
 /// Reads a time of day, which may have a date and a zone. The zone may follow a space, as in Go's `+0100 CET`.
-pub(crate) fn read(word: &str) -> Option<WallTime> {
+pub(crate) fn parse(word: &str) -> Option<WallTime> {
     let (date, rest) = word.split_once(['T', 't', ' ']).unwrap_or(("", word));
     let (time, zone) = rest.split_at(rest.find(['Z', 'z', '+', '-', ' ', '[']).unwrap_or(rest.len()));
     let decimals = time.split_once(['.', ',']).map_or(0, |(_, fraction)| fraction.len());
@@ -83,12 +83,12 @@ pub(crate) fn read(word: &str) -> Option<WallTime> {
     let seconds = local - offset.unwrap_or(0);
     Some(WallTime {
         nanoseconds: seconds.checked_mul(1_000_000_000)?.checked_add(fraction)?,
-        last_digit: unit_seconds.unsigned_abs() * 10_u64.pow(9 - decimals.min(9) as u32),
-        is_leap: digits.get(4..) == Some("60"),
+        precision_ns: unit_seconds.unsigned_abs() * 10_u64.pow(9 - decimals.min(9) as u32),
+        is_leap_second: digits.get(4..) == Some("60"),
         fits_twelve_hours: (1..=12).contains(&pieces.time()?.hour())
             && offset.is_none()
             && !word.contains(['T', 't']),
-        clock: Clock::Wall { has_date: !date.is_empty(), has_zone: offset.is_some() },
+        format: TimeFormat::Wall { has_date: !date.is_empty(), has_zone: offset.is_some() },
     })
 }
 

@@ -28,7 +28,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Decoded {
 
 impl Decoded {
     /// The text, if all of the file is text.
-    pub fn valid(self) -> Result<String, InvalidBytes> {
+    pub fn into_valid_text(self) -> Result<String, InvalidBytes> {
         if !self.has_invalid_bytes {
             return Ok(self.text);
         }
@@ -42,12 +42,12 @@ impl Decoded {
 impl InvalidBytes {
     /// The error for a caller that names the file and the line itself.
     pub fn error(self) -> Diagnostic {
-        Diagnostic::plain("error.utf8").at(self.column)
+        Diagnostic::from_key("error.utf8").at_column(self.column)
     }
 
     /// The same error with the file and the line in its text.
     pub fn error_in(self, file: &str) -> Diagnostic {
-        Diagnostic::plain("error.utf8-at").with("file", String::from(file)).with("line", self.line)
+        Diagnostic::from_key("error.utf8-at").with("file", String::from(file)).with("line", self.line)
     }
 }
 
@@ -58,6 +58,6 @@ mod tests {
     #[test]
     fn invalid_bytes_are_located_in_characters() {
         let bytes = ["one\r\ntwo\r领导 ".as_bytes(), b"\xfc"].concat();
-        assert_eq!(decode(&bytes).valid(), Err(InvalidBytes { line: 3, column: 4 }));
+        assert_eq!(decode(&bytes).into_valid_text(), Err(InvalidBytes { line: 3, column: 4 }));
     }
 }

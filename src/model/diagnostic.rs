@@ -1,7 +1,7 @@
 //! The error type for invalid user input.
 //!
 //! An error is built in steps. The code that finds it names the problem and perhaps a correction, and the parser that
-//! called that code adds the column with [`Diagnostic::at`].
+//! called that code adds the column with [`Diagnostic::at_column`].
 
 use super::{Datum, UiText};
 
@@ -11,70 +11,76 @@ use super::{Datum, UiText};
 #[derive(Clone, Debug)]
 pub struct Diagnostic {
     /// The message.
-    pub what: UiText,
+    pub message: UiText,
     /// The column of the error, from 1, if known.
     pub column: Option<usize>,
     /// The suggested correction, if there is one.
-    pub nearest: Option<String>,
+    pub suggestion: Option<String>,
 }
 
 impl Diagnostic {
     /// Creates an error with this message.
     pub fn new(message: UiText) -> Diagnostic {
-        Diagnostic { what: message, column: None, nearest: None }
+        Diagnostic { message, column: None, suggestion: None }
     }
 
     /// Creates an error from a catalog key.
-    pub fn plain(key: &'static str) -> Diagnostic {
+    pub fn from_key(key: &'static str) -> Diagnostic {
         Diagnostic::new(UiText::plain(key))
     }
 
     /// Creates an error about a word, which becomes the argument `word`.
-    pub fn word(key: &'static str, word: &str) -> Diagnostic {
-        Diagnostic::plain(key).with("word", String::from(word))
+    pub fn about_word(key: &'static str, word: &str) -> Diagnostic {
+        Diagnostic::from_key(key).with("word", String::from(word))
     }
 
     /// Creates an error about an unknown word. It lists the valid words and suggests the closest.
-    pub fn unknown<'a>(
+    pub fn unknown_word<'a>(
         key: &'static str,
         word: &str,
         candidates: impl IntoIterator<Item = &'a str>,
     ) -> Diagnostic {
         let candidates: Vec<&str> = candidates.into_iter().collect();
-        Diagnostic::word(key, word).with("right", candidates.join(", ")).nearest(word, candidates)
+        Diagnostic::about_word(key, word)
+            .with("right", candidates.join(", "))
+            .suggest_nearest(word, candidates)
     }
 
     /// Returns the message.
     pub(crate) fn message(&self) -> &UiText {
-        &self.what
+        &self.message
     }
 
     /// Adds an argument to the message.
     pub fn with(mut self, name: &'static str, value: impl Into<Datum>) -> Diagnostic {
-        self.what.values.push((name, value.into()));
+        self.message.arguments.push((name, value.into()));
         self
     }
 
     /// Sets the column.
-    pub fn at(mut self, column: usize) -> Diagnostic {
+    pub fn at_column(mut self, column: usize) -> Diagnostic {
         self.column = Some(column);
         self
     }
 
     /// Suggests the valid word that is closest to the input, if one is close enough.
-    pub fn nearest<'a>(mut self, input: &str, candidates: impl IntoIterator<Item = &'a str>) -> Diagnostic {
-        self.nearest = super::text::nearest(input, candidates).map(String::from);
+    pub fn suggest_nearest<'a>(
+        mut self,
+        input: &str,
+        candidates: impl IntoIterator<Item = &'a str>,
+    ) -> Diagnostic {
+        self.suggestion = super::text::nearest(input, candidates).map(String::from);
         self
     }
 
     /// Suggests the closest valid word, or lists all of them if none is close.
-    pub fn nearest_or_all(self, input: &str, candidates: &[&str]) -> Diagnostic {
-        let error = self.nearest(input, candidates.iter().copied());
-        if error.nearest.is_some() { error } else { error.all(candidates) }
+    pub fn suggest_or_list(self, input: &str, candidates: &[&str]) -> Diagnostic {
+        let error = self.suggest_nearest(input, candidates.iter().copied());
+        if error.suggestion.is_some() { error } else { error.list_valid(candidates) }
     }
 
     /// Lists all valid words after the message.
-    pub fn all(self, candidates: &[&str]) -> Diagnostic {
+    pub fn list_valid(self, candidates: &[&str]) -> Diagnostic {
         self.with("all", candidates.join(", "))
     }
 }

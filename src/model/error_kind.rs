@@ -132,7 +132,7 @@ impl ErrorKind {
 impl Diagnostic {
     /// What the error is about.
     pub(crate) fn kind(&self) -> ErrorKind {
-        ErrorKind::of(&self.what)
+        ErrorKind::of(&self.message)
     }
 }
 

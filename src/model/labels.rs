@@ -10,16 +10,16 @@
 //! | `members=n1,n2,n3` | `n1–n3` | Consecutive nodes become a range. |
 //! | `price=3` | `price=3` | It is short already. |
 //!
-//! [`command`] makes these labels, [`brief`] extends them to any value, and [`message`] labels a whole message.
+//! [`short_command`] makes these labels, [`short_value`] extends them to any value, and [`message_label`] labels a whole message.
 
-use super::store::{normalize_command, split};
-use super::text::{join, number, plain};
+use super::store::{normalize_command, split_command};
+use super::text::{escape_controls, join, parse_number};
 use super::{AnyEnvelope, Datum, Entries, NodeId, NodeSet, Profile, Store, UiText};
 
 /// The prefix of an entry that only reads a key.
-pub const READ: &str = "read ";
+pub const READ_PREFIX: &str = "read ";
 /// The key that holds the account balance in the bank lessons.
-pub const ACCOUNT: &str = "balance";
+pub const BALANCE_KEY: &str = "balance";
 
 /// The label of an entry or a slot without a command.
 pub(crate) const NO_OP: &str = "no-op";
@@ -36,7 +36,7 @@ const MAX_LISTED_ENTRIES: u64 = 3;
 ///
 /// The catalog key is `message.<protocol>.<type>`. A reply with an outcome adds `-yes` or `-no`, and a rejection that a
 /// higher term caused also adds `-later`. The caller sets `is_later` if it knows of such a term.
-pub fn message(
+pub fn message_label(
     message: &dyn AnyEnvelope,
     profile: &Profile,
     is_later: bool,
@@ -51,13 +51,13 @@ pub fn message(
         if is_outcome {
             key.push_str(if is_positive(&value) { "-yes" } else { "-no" });
             let is_rejection = value == Datum::Flag(false);
-            if is_rejection && (is_later || message.refuses_old_term()) {
+            if is_rejection && (is_later || message.rejects_stale_term()) {
                 key.push_str("-later");
             }
         }
         values.push((name, field_label(name, &value, brief).into()));
     }
-    UiText { key: key.into(), values }
+    UiText { key: key.into(), arguments: values }
 }
 
 /// Formats one field of a message.
@@ -66,7 +66,7 @@ fn field_label(name: &str, value: &Datum, brief: &dyn Fn(&Datum) -> String) -> S
         Datum::Nothing if name == "value" => String::from(NO_OP),
         Datum::Store(store) if store.iter().next().is_none() => String::from("empty"),
         // Without its key, the value would read as a version number.
-        Datum::Store(store) if store.iter().all(|(key, _)| &**key != ACCOUNT) => value.to_string(),
+        Datum::Store(store) if store.iter().all(|(key, _)| &**key != BALANCE_KEY) => value.to_string(),
         Datum::Entries(entries) => list_entries(entries, brief),
         _ => brief(value),
     }
@@ -74,7 +74,7 @@ fn field_label(name: &str, value: &Datum, brief: &dyn Fn(&Datum) -> String) -> S
 
 /// Lists entries. Of a long list, only the first and the last are named: the first is where a log repair begins.
 pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) -> String {
-    let first = entries.after() + 1;
+    let first = entries.prev_index() + 1;
     let last = entries.last_index();
     let label = |index: u64| brief(&entries.log().slice(index - 1, index).into());
     if entries.len() > MAX_LISTED_ENTRIES {
@@ -85,9 +85,9 @@ pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) 
 }
 
 /// Formats a value as briefly as possible. For log entries, only the last command is shown.
-pub fn brief(value: &Datum) -> String {
+pub fn short_value(value: &Datum) -> String {
     match value {
-        Datum::Text(text) => command(text),
+        Datum::Text(text) => short_command(text),
         Datum::Entries(entries) => match entries.last() {
             Some(last) => entry_label(last.command.as_deref()),
             None => String::new(),
@@ -111,14 +111,14 @@ fn single_value_label(store: &Store) -> Option<String> {
 /// Formats the command of a log entry. A membership change keeps its nodes: `members=n1+n2` is `members n1 → n2`.
 fn entry_label(text: Option<&str>) -> String {
     let Some(text) = text else { return String::from(NO_OP) };
-    if configuration(text).is_some() {
-        return plain(text).replacen('=', " ", 1).replace('+', " → ");
+    if describe_configuration(text).is_some() {
+        return escape_controls(text).replacen('=', " ", 1).replace('+', " → ");
     }
-    command(text)
+    short_command(text)
 }
 
-/// Like [`brief`], but a read is spelled out.
-pub(crate) fn in_sentence(value: &Datum) -> String {
+/// Like [`short_value`], but a read is spelled out.
+pub(crate) fn value_in_sentence(value: &Datum) -> String {
     let command = match value {
         Datum::Text(text) => Some(text.clone()),
         Datum::Entries(entries) => entries.last().and_then(|entry| entry.command.clone()),
@@ -126,14 +126,15 @@ pub(crate) fn in_sentence(value: &Datum) -> String {
     };
 
     match command {
-        Some(text) if text.starts_with(READ) => plain(&text).into_owned(),
-        _ => brief(value),
+        Some(text) if text.starts_with(READ_PREFIX) => escape_controls(&text).into_owned(),
+        _ => short_value(value),
     }
 }
 
 /// Describes a command. A transfer between nodes gets its own text.
-pub fn change(text: &str) -> UiText {
-    transfer(text).unwrap_or_else(|| UiText::plain("picture.command").with("text", command(text)))
+pub fn describe_command(text: &str) -> UiText {
+    describe_transfer(text)
+        .unwrap_or_else(|| UiText::plain("picture.command").with("text", short_command(text)))
 }
 
 /// The senders or the receivers of a transfer, with their total amount.
@@ -144,19 +145,19 @@ struct TransferSide {
 }
 
 /// Describes `n2-=30 n3+=30` as a transfer; `None` for other commands.
-pub(crate) fn transfer(text: &str) -> Option<UiText> {
+pub(crate) fn describe_transfer(text: &str) -> Option<UiText> {
     let mut senders = TransferSide::default();
     let mut receivers = TransferSide::default();
 
     for update in normalize_command(text).split_whitespace() {
-        let (node, operator, amount) = split(update)?;
+        let (node, operator, amount) = split_command(update)?;
         let side = match operator {
             '-' => &mut senders,
             '+' => &mut receivers,
             _ => return None,
         };
         side.nodes.insert(node.parse().ok()?);
-        side.amount = side.amount.checked_add(number(amount)?)?;
+        side.amount = side.amount.checked_add(parse_number(amount)?)?;
     }
 
     if senders.amount != receivers.amount || senders.nodes.is_empty() || receivers.nodes.is_empty() {
@@ -168,15 +169,15 @@ pub(crate) fn transfer(text: &str) -> Option<UiText> {
 
 /// Formats a command for a link or a log cell: `balance+=20` is `+20`, `socks+=1` is `socks +1`, and
 /// `read balance` is `read`.
-pub fn command(text: &str) -> String {
+pub fn short_command(text: &str) -> String {
     // Long logs consist mostly of such commands, which need not be parsed.
     if is_plain_assignment(text) {
         return text.into();
     }
 
-    let text = plain(text);
-    if let Some(key) = text.strip_prefix(READ) {
-        return if key == ACCOUNT { String::from("read") } else { format!("{key}?") };
+    let text = escape_controls(text);
+    if let Some(key) = text.strip_prefix(READ_PREFIX) {
+        return if key == BALANCE_KEY { String::from("read") } else { format!("{key}?") };
     }
 
     node_list_label(&text)
@@ -188,12 +189,12 @@ pub fn command(text: &str) -> String {
 /// Whether a command is like `x=1`, and so is its own label.
 fn is_plain_assignment(command: &str) -> bool {
     let Some((key, value)) = command.split_once('=') else { return false };
-    key != ACCOUNT && key.bytes().chain(value.bytes()).all(|byte| byte.is_ascii_alphanumeric())
+    key != BALANCE_KEY && key.bytes().chain(value.bytes()).all(|byte| byte.is_ascii_alphanumeric())
 }
 
 /// Formats a command that assigns a list of nodes: `members=n1,n2,n3` is `n1–n3`.
 fn node_list_label(command: &str) -> Option<String> {
-    let (_, operator, value) = split(command)?;
+    let (_, operator, value) = split_command(command)?;
     if operator != '=' || !value.contains(',') {
         return None;
     }
@@ -213,19 +214,19 @@ fn node_list_label(command: &str) -> Option<String> {
 /// Formats the update of a named key: `socks*=2` is `socks ×2`. Returns `None` for a command that is best shown as it
 /// is, such as `price=3`.
 fn update_label(command: &str) -> Option<String> {
-    let (key, operator, value) = split(command)?;
+    let (key, operator, value) = split_command(command)?;
     let is_simple = key.chars().all(char::is_alphanumeric) && !value.contains([' ', ',', '=']);
     if is_placeholder(key) || !is_simple {
         return None;
     }
 
     let change = match operator {
-        '=' => return (key == ACCOUNT).then(|| value.into()),
+        '=' => return (key == BALANCE_KEY).then(|| value.into()),
         '-' => format!("−{value}"),
         '*' => format!("×{value}"),
         _ => format!("{operator}{value}"),
     };
-    Some(if key == ACCOUNT { change } else { format!("{key} {change}") })
+    Some(if key == BALANCE_KEY { change } else { format!("{key} {change}") })
 }
 
 /// The members of one configuration.
@@ -251,7 +252,7 @@ impl Members {
 }
 
 /// Describes a command that changes the members of a Raft cluster; `None` for other commands.
-pub(crate) fn configuration(command: &str) -> Option<UiText> {
+pub(crate) fn describe_configuration(command: &str) -> Option<UiText> {
     let list = command.strip_prefix(MEMBERS)?;
     if let Some((old, new)) = list.split_once('+') {
         let old = Members::parse(old)?;
@@ -294,7 +295,7 @@ fn is_positive(outcome: &Datum) -> bool {
 
 /// Formats a value with its key. The account key and placeholders are omitted.
 fn format_with_key(key: &str, value: &str) -> String {
-    if key == ACCOUNT || is_placeholder(key) { value.into() } else { format!("{key}: {value}") }
+    if key == BALANCE_KEY || is_placeholder(key) { value.into() } else { format!("{key}: {value}") }
 }
 
 /// Whether a key is only a placeholder, such as `x` or `k1`.

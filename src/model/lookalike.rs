@@ -6,7 +6,7 @@
 //! To *fold* a text is to replace these characters: `ｎ１→ｎ２` becomes `n1->n2`. A parser works on the folded text, and
 //! [`Rewritten`] maps its errors back to what the user typed.
 
-use super::text::is_unsafe;
+use super::text::is_control_or_bidi;
 use super::{Datum, Diagnostic};
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -70,7 +70,7 @@ pub(crate) fn fold_char(ch: char) -> char {
 }
 
 /// Replaces every character that stands for ASCII text.
-pub(crate) fn fold(text: &str) -> Cow<'_, str> {
+pub(crate) fn fold_to_ascii(text: &str) -> Cow<'_, str> {
     if text.is_ascii() {
         return text.into();
     }
@@ -86,7 +86,7 @@ pub(crate) fn fold(text: &str) -> Cow<'_, str> {
 }
 
 /// Replaces one character of a line by those that it stands for, which all keep its column.
-pub(crate) fn unfold((ch, column): (char, usize)) -> impl Iterator<Item = (char, usize)> {
+pub(crate) fn fold_keeping_column((ch, column): (char, usize)) -> impl Iterator<Item = (char, usize)> {
     let chars: Vec<char> = match ascii_for(ch) {
         Some(ascii) => ascii.chars().collect(),
         None => vec![ch],
@@ -96,12 +96,12 @@ pub(crate) fn unfold((ch, column): (char, usize)) -> impl Iterator<Item = (char,
 
 /// The option that a word looks like, if a word processor or an input method has changed its dashes: `--lang` for
 /// `–lang`.
-pub(crate) fn as_option(word: &str) -> Option<String> {
+pub(crate) fn as_cli_option(word: &str) -> Option<String> {
     if word.is_ascii() {
         return None;
     }
 
-    let folded = fold(word);
+    let folded = fold_to_ascii(word);
     let name = folded.strip_prefix('-')?.trim_start_matches('-');
     if !name.starts_with(|ch: char| ch.is_ascii_alphabetic()) {
         return None;
@@ -137,7 +137,7 @@ impl Rewritten {
     }
 
     /// Turns an error about the rewritten text into one about the original.
-    pub(crate) fn restore(&self, mut error: Diagnostic, original: &str) -> Diagnostic {
+    pub(crate) fn map_error_to_original(&self, mut error: Diagnostic, original: &str) -> Diagnostic {
         let Some(column) = error.column else { return error };
 
         // 1. Point at the column in the original.
@@ -153,11 +153,11 @@ impl Rewritten {
 
         // 3. If the word has a character that the user may take for ASCII, report that character instead.
         let Some(stray) = stray else { return error };
-        let stray_error = Diagnostic::word("input.character", word)
+        let stray_error = Diagnostic::about_word("input.character", word)
             .with("character", stray.to_string())
             .with("code", format!("U+{:04X}", u32::from(stray)))
-            .at(original_column);
-        Diagnostic { nearest: error.nearest, ..stray_error }
+            .at_column(original_column);
+        Diagnostic { suggestion: error.suggestion, ..stray_error }
     }
 
     /// Returns how a word was typed in the original, if the rewritten text has that word at this column.
@@ -176,7 +176,7 @@ impl Rewritten {
 
 /// Returns the word that an error quotes, if it has one.
 fn quoted_word(error: &mut Diagnostic) -> Option<&mut Arc<str>> {
-    match error.what.values.iter_mut().find(|(name, _)| *name == "word")? {
+    match error.message.arguments.iter_mut().find(|(name, _)| *name == "word")? {
         (_, Datum::Text(word)) => Some(word),
         _ => None,
     }
@@ -187,7 +187,7 @@ fn quoted_word(error: &mut Diagnostic) -> Option<&mut Arc<str>> {
 fn stray_character(word: &str) -> Option<char> {
     let has_ascii = word.contains(|ch: char| ch.is_ascii_alphanumeric());
 
-    for ch in word.chars().filter(|&ch| !ch.is_ascii() && !is_unsafe(ch)) {
+    for ch in word.chars().filter(|&ch| !ch.is_ascii() && !is_control_or_bidi(ch)) {
         // Wide letters are plainly Chinese, Japanese or Korean.
         let is_wide = ch.width() == Some(2);
         if !ch.is_alphabetic() || (has_ascii && !is_wide) {

@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 /// An external implementation of a node's step function. It must be stateless, so that equal inputs give
 /// equal outputs and a run can be rewound.
-pub trait Program: Debug + Send + Sync {
+pub trait ExternalProgram: Debug + Send + Sync {
     /// Returns whether the program runs this node.
-    fn runs(&self, node: NodeId) -> bool;
+    fn runs_node(&self, node: NodeId) -> bool;
 
     /// Runs one step. The input and the output are single-line JSON objects.
-    fn answer(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText>;
+    fn run_step(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText>;
 
     /// Announces a request that will be asked soon, so that the program can work on several at once.
     fn prefetch(&self, _node: NodeId, _request: &str) {}
@@ -24,12 +24,12 @@ pub trait Program: Debug + Send + Sync {
     }
 
     /// Returns whether all nodes run the same program, so that a search can treat them as interchangeable.
-    fn is_everybody(&self) -> bool {
+    fn runs_all_nodes(&self) -> bool {
         false
     }
 
     /// Returns the first error, if the program ever failed to respond.
-    fn failure(&self) -> Option<UiText> {
+    fn first_error(&self) -> Option<UiText> {
         None
     }
 }

@@ -27,7 +27,7 @@ struct Reach {
 
 impl Facts {
     /// Returns whether a message can be delivered now: the receiver is running and the link is not cut.
-    pub fn arrives(&self, from: NodeId, to: NodeId) -> bool {
+    pub fn can_deliver(&self, from: NodeId, to: NodeId) -> bool {
         self.blockage(from, to).is_none()
     }
 
@@ -43,7 +43,7 @@ impl Facts {
 
     /// Whether a message in flight is neither delayed nor blocked.
     pub(crate) fn can_arrive(&self, flight: &AnyInFlight) -> bool {
-        !flight.held && self.arrives(flight.message().from(), flight.message().to())
+        !flight.held && self.can_deliver(flight.message().from(), flight.message().to())
     }
 
     /// Whether a message to or from this node can arrive.
@@ -55,7 +55,7 @@ impl Facts {
 
     /// Whether any link is cut.
     pub(crate) fn has_cuts(&self) -> bool {
-        self.cuts.iter().any(|cut| !cut.is_empty())
+        self.cut_links.iter().any(|cut| !cut.is_empty())
     }
 
     /// Whether the protocol elects leaders or has ballots.
@@ -65,19 +65,20 @@ impl Facts {
 
     /// Whether a leader exchanges messages with a majority of its voters that has not moved on.
     #[cfg(feature = "screen")]
-    pub(crate) fn leads_majority(&self, leader: &NodeFacts) -> bool {
-        Voters::of(leader, self).is_quorum(self.connected_to(leader.id).without(self.ahead_of(leader)))
+    pub(crate) fn reaches_majority_of_followers(&self, leader: &NodeFacts) -> bool {
+        Voters::of(leader, self)
+            .is_quorum(self.connected_to(leader.id).without(self.nodes_in_later_epoch(leader)))
     }
 
     /// Whether a node is cut off, in both directions, from a majority of its voters.
     #[cfg(feature = "screen")]
     pub(crate) fn is_in_minority(&self, node: &NodeFacts) -> bool {
         let is_cut_off = |other: &NodeId| self.is_cut(node.id, *other) && self.is_cut(*other, node.id);
-        Voters::of(node, self).is_quorum(self.config.all().filter(is_cut_off).collect())
+        Voters::of(node, self).is_quorum(self.config.node_ids().filter(is_cut_off).collect())
     }
 
     /// The nodes that have promised a higher ballot than a leader's, or have reached a later term or view.
-    pub(crate) fn ahead_of(&self, leader: &NodeFacts) -> NodeSet {
+    pub(crate) fn nodes_in_later_epoch(&self, leader: &NodeFacts) -> NodeSet {
         let ballot = Ballot { round: leader.status.epoch, proposer: leader.id };
         let ahead = self.nodes.iter().filter(|node| match node.field("promised") {
             Some(Datum::Ballot(promised)) => promised > ballot,
@@ -90,7 +91,7 @@ impl Facts {
 
     /// The nodes that are ahead of a leader, if they leave it no majority. A primary is superseded by any later view.
     pub(crate) fn superseded_by(&self, leader: &NodeFacts) -> Option<NodeSet> {
-        let ahead = self.ahead_of(leader);
+        let ahead = self.nodes_in_later_epoch(leader);
         let voters = Voters::of(leader, self);
         let keeps_majority = self.decides_by_majority() && voters.is_quorum(voters.all().without(ahead));
         if ahead.is_empty() || keeps_majority { None } else { Some(ahead) }
@@ -98,27 +99,27 @@ impl Facts {
 
     /// Returns whether the link from `from` to `to` is cut.
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        self.cuts[from.index()].contains(to)
+        self.cut_links[from.index()].contains(to)
     }
 
     /// Returns the nodes that `node` can exchange messages with in both directions, including itself. The set
     /// is empty if it is down or paused.
     pub fn connected_to(&self, node: NodeId) -> NodeSet {
-        self.reached_by(node).iter().filter(|other| self.arrives(*other, node)).collect()
+        self.reachable_from(node).iter().filter(|other| self.can_deliver(*other, node)).collect()
     }
 
     /// Returns the nodes that `node` can send messages to, including itself. The set is empty if it is down
     /// or paused.
-    pub fn reached_by(&self, node: NodeId) -> NodeSet {
-        if !self.arrives(node, node) {
+    pub fn reachable_from(&self, node: NodeId) -> NodeSet {
+        if !self.can_deliver(node, node) {
             return NodeSet::default();
         }
-        self.config.all().filter(|&other| self.arrives(node, other)).collect()
+        self.config.node_ids().filter(|&other| self.can_deliver(node, other)).collect()
     }
 
     /// Explains why no majority can be reached during the current outage, if counting reachable nodes proves
     /// it.
-    pub fn lost_majority(&self) -> Option<UiText> {
+    pub fn why_no_majority(&self) -> Option<UiText> {
         let reach = self.closest_lost_majority()?;
         let key = if self.config.has_separate_roles() {
             "outage.acceptors"
@@ -130,8 +131,8 @@ impl Facts {
         Some(self.describe_reach(reach, key, "outage.majority-joint"))
     }
 
-    /// Like [`Facts::lost_majority`], with the keys that end the outage.
-    pub(crate) fn lost_majority_advice(&self) -> Option<UiText> {
+    /// Like [`Facts::why_no_majority`], with the keys that end the outage.
+    pub(crate) fn why_no_majority_with_advice(&self) -> Option<UiText> {
         let reach = self.closest_lost_majority()?;
         let key =
             if self.config.has_separate_roles() { "health.waits-acceptors" } else { "health.waits-majority" };
@@ -140,23 +141,26 @@ impl Facts {
 
     fn describe_reach(&self, reach: Reach, key: &'static str, joint_key: &'static str) -> UiText {
         if let Some(joint) = self.joint_to_blame(reach) {
-            return UiText { key: joint_key.into(), values: joint.names().into() };
+            return UiText { key: joint_key.into(), arguments: joint.name_arguments().into() };
         }
 
         let Reach { voters, reached } = reach;
-        UiText::plain(key).with("needed", voters.majority()).with("all", voters.len()).with("count", reached)
+        UiText::plain(key)
+            .with("needed", voters.majority_size())
+            .with("all", voters.len())
+            .with("count", reached)
     }
 
     /// The joint configuration to name in place of a count, if any. Such a configuration needs two majorities, which
     /// may be in different partitions, so one count cannot describe it.
     fn joint_to_blame(&self, reach: Reach) -> Option<JointConfiguration> {
-        let has_too_few_voters = reach.reached < reach.voters.majority();
+        let has_too_few_voters = reach.reached < reach.voters.majority_size();
         if has_too_few_voters {
             // The count is an explanation, so only the configuration of the most up-to-date node overrides it.
             joint_of_most_up_to_date(self.nodes.iter())
         } else {
             // The count explains nothing, so the joint configuration of any node is better.
-            joint_of_most_up_to_date(self.nodes.iter().filter(|node| node.joint().is_some()))
+            joint_of_most_up_to_date(self.nodes.iter().filter(|node| node.joint_configuration().is_some()))
         }
     }
 
@@ -164,13 +168,14 @@ impl Facts {
     /// decision, or if any of them can still get a majority.
     fn closest_lost_majority(&self) -> Option<Reach> {
         let mut closest: Option<Reach> = None;
-        let open_decisions = (self.profile.purpose.parties)(self);
+        let open_decisions = (self.profile.liveness.reachable_voters)(self);
         for (voters, can_agree) in open_decisions {
             if can_agree.is_majority_of(voters) {
                 return None;
             }
 
-            let reached = voters.iter().map(|node| self.connected_to(node).among(voters).len()).max()?;
+            let reached =
+                voters.iter().map(|node| self.connected_to(node).intersection(voters).len()).max()?;
             if closest.is_none_or(|closest| reached > closest.reached) {
                 closest = Some(Reach { voters, reached });
             }
@@ -181,5 +186,5 @@ impl Facts {
 
 /// Returns the configuration of the node with the most up-to-date log, if it is a joint one.
 fn joint_of_most_up_to_date<'a>(nodes: impl Iterator<Item = &'a NodeFacts>) -> Option<JointConfiguration> {
-    nodes.max_by_key(|node| node.log().map(|log| (log.last_term(), log.last_index())))?.joint()
+    nodes.max_by_key(|node| node.log().map(|log| (log.last_term(), log.last_index())))?.joint_configuration()
 }

@@ -1,14 +1,14 @@
 //! Whether a majority is up and connected, and the least that brings one back.
 //!
 //! Each node is judged by its own configuration, and cannot count on nodes that have replaced it.
-//! Unlike [`Facts::lost_majority`], this describes only the present, and proves nothing about what
+//! Unlike [`Facts::why_no_majority`], this describes only the present, and proves nothing about what
 //! messages in flight can still achieve.
 
 use crate::model::{Activity, Facts, NodeFacts, NodeId, NodeSet, Voters};
 
 /// The first step of a shortest way to a connected majority.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Recovery {
+pub(crate) enum RecoveryStep {
     Restart(NodeId),
     Resume(NodeId),
     Heal,
@@ -16,7 +16,7 @@ pub(crate) enum Recovery {
 
 impl Facts {
     /// The nodes that have a more up-to-date log than this one, with other voters.
-    pub(crate) fn with_newer_members(&self, node: &NodeFacts) -> NodeSet {
+    pub(crate) fn nodes_with_newer_members(&self, node: &NodeFacts) -> NodeSet {
         let log_end = |node: &NodeFacts| node.log().map(|log| (log.last_term(), log.last_index()));
         let own_end = log_end(node);
         let ahead = self.nodes.iter().filter(|other| log_end(other) > own_end);
@@ -27,13 +27,13 @@ impl Facts {
     }
 
     /// What to do first to get a majority back. Returns `None` if there is one, or if the protocol needs none.
-    pub(crate) fn recovery(&self) -> Option<Recovery> {
-        self.recovery_preferring(NodeId::FIRST)
+    pub(crate) fn first_recovery_step(&self) -> Option<RecoveryStep> {
+        self.first_recovery_step_preferring(NodeId::FIRST)
     }
 
-    /// Like [`Facts::recovery`], but begins with this node if that takes no more repairs.
-    pub(crate) fn recovery_preferring(&self, preferred: NodeId) -> Option<Recovery> {
-        let stopped = self.down().or(self.paused());
+    /// Like [`Facts::first_recovery_step`], but begins with this node if that takes no more repairs.
+    pub(crate) fn first_recovery_step_preferring(&self, preferred: NodeId) -> Option<RecoveryStep> {
+        let stopped = self.down().union(self.paused());
         if !self.decides_by_majority() || (stopped.is_empty() && !self.has_cuts()) {
             return None;
         }
@@ -44,8 +44,10 @@ impl Facts {
             let voters = Voters::of(node, self);
             let starters =
                 if self.config.has_separate_roles() { self.config.proposers() } else { voters.all() };
-            if starters.contains(node.id) || matches!(node.activity(), Activity::Asks | Activity::Leads) {
-                owners.push((node.id, voters, self.with_newer_members(node)));
+            if starters.contains(node.id)
+                || matches!(node.activity(), Activity::Campaigning | Activity::Leading)
+            {
+                owners.push((node.id, voters, self.nodes_with_newer_members(node)));
             }
         }
 
@@ -56,7 +58,7 @@ impl Facts {
         });
 
         let (revived, heals) = plans.into_iter().find(|&(revived, heals)| {
-            let running = NodeSet::full(self.config.nodes).without(stopped).or(revived);
+            let running = NodeSet::full(self.config.nodes).without(stopped).union(revived);
             owners.iter().any(|&(owner, ref voters, newer)| {
                 let is_linked = |other: &NodeId| !self.is_cut(owner, *other) && !self.is_cut(*other, owner);
                 let connected = if heals { running } else { running.iter().filter(is_linked).collect() };
@@ -66,9 +68,9 @@ impl Facts {
 
         // Healing comes last, so that it is advised only when it is enough.
         match revived.iter().min_by_key(|node| *node != preferred) {
-            Some(node) if self.down().contains(node) => Some(Recovery::Restart(node)),
-            Some(node) => Some(Recovery::Resume(node)),
-            None => heals.then_some(Recovery::Heal),
+            Some(node) if self.down().contains(node) => Some(RecoveryStep::Restart(node)),
+            Some(node) => Some(RecoveryStep::Resume(node)),
+            None => heals.then_some(RecoveryStep::Heal),
         }
     }
 }

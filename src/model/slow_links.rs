@@ -1,24 +1,24 @@
 //! The links that have been given a latency of their own.
 
-use super::{Ends, Facts, Link, NodeId};
+use super::{Facts, Link, LinkSelection, NodeId};
 
 impl Facts {
     pub(crate) fn is_slow(&self, from: NodeId, to: NodeId) -> bool {
-        self.slow.iter().any(|(link, _)| *link == (from, to))
+        self.slow_links.iter().any(|(link, _)| *link == (from, to))
     }
 
     /// Whether all links to and from a node are slow.
     pub(crate) fn is_node_slow(&self, node: NodeId) -> bool {
-        let mut links = Ends::Node(node).directions(self.config.nodes);
-        !self.slow.is_empty() && links.all(|(from, to)| self.is_slow(from, to))
+        let mut links = LinkSelection::Node(node).directions(self.config.nodes);
+        !self.slow_links.is_empty() && links.all(|(from, to)| self.is_slow(from, to))
     }
 
     /// The slow links. A node stands for all of its links if they are all slow.
-    pub(crate) fn slow_ends(&self) -> Vec<Ends> {
+    pub(crate) fn slow_link_selections(&self) -> Vec<LinkSelection> {
         let mut all = Vec::new();
-        for &((from, to), _) in &self.slow {
+        for &((from, to), _) in &self.slow_links {
             let slow_node = [from, to].into_iter().find(|node| self.is_node_slow(*node));
-            let ends = slow_node.map_or(Ends::Link(Link::one_way(from, to)), Ends::Node);
+            let ends = slow_node.map_or(LinkSelection::Link(Link::one_way(from, to)), LinkSelection::Node);
             if !all.contains(&ends) {
                 all.push(ends);
             }

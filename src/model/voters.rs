@@ -18,7 +18,9 @@ pub(crate) struct VoterSet {
 impl Voters {
     /// A majority of each of these sets.
     pub fn majorities(sets: impl IntoIterator<Item = NodeSet>) -> Voters {
-        Voters { sets: sets.into_iter().map(|nodes| VoterSet { nodes, needed: nodes.majority() }).collect() }
+        Voters {
+            sets: sets.into_iter().map(|nodes| VoterSet { nodes, needed: nodes.majority_size() }).collect(),
+        }
     }
 
     /// Any `needed` of these nodes.
@@ -28,7 +30,7 @@ impl Voters {
 
     /// The majorities that a node needs according to its own configuration, which may be outdated.
     pub fn of(node: &NodeFacts, facts: &Facts) -> Voters {
-        match (node.joint(), node.field("members")) {
+        match (node.joint_configuration(), node.field("members")) {
             (Some(joint), _) => Voters::majorities([joint.old, joint.new]),
             (None, Some(Datum::Nodes(members))) => Voters::majorities([members]),
             (None, _) => Voters::majorities([facts.config.acceptors()]),
@@ -42,6 +44,6 @@ impl Voters {
 
     /// Whether the agreement of these nodes is enough.
     pub fn is_quorum(&self, nodes: NodeSet) -> bool {
-        self.sets.iter().all(|set| nodes.among(set.nodes).len() >= set.needed)
+        self.sets.iter().all(|set| nodes.intersection(set.nodes).len() >= set.needed)
     }
 }

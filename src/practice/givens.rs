@@ -13,7 +13,7 @@
 
 use crate::i18n::{Language, MessageCatalog};
 use crate::linearizability::{Operation, timeline};
-use crate::model::overview::{GridColumn, NodeRow, NodeTable, Round, StateCell, StateColumn, Tile};
+use crate::model::overview::{GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile, TrackedRound};
 use crate::model::text::join;
 use crate::model::{Datum, Entry, MAX_NODES, NodeId, UiText};
 
@@ -27,7 +27,7 @@ pub(super) const NO_HUE: u64 = 0;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Givens {
     /// The round that the arriving message belongs to. It has no count, which could reveal the answer.
-    pub(crate) round: Option<Round>,
+    pub(crate) round: Option<TrackedRound>,
     /// One row for each node: first its state columns, and then a grid of entries, ballots or transactions.
     pub(crate) table: NodeTable,
     /// The operations of clients, shown instead of nodes.
@@ -47,7 +47,7 @@ impl Givens {
 
     /// Adds a row for a node.
     pub(super) fn add_row(&mut self, id: NodeId) {
-        self.table.rows.push(NodeRow::named(id));
+        self.table.rows.push(NodeRow::name_only(id));
     }
 
     /// Sets a node's cell in the column with this id, which is also the name of its heading.
@@ -173,22 +173,22 @@ impl Givens {
 }
 
 fn empty_column(id: &'static str) -> StateColumn {
-    let heading = UiText::plain("table.field").with("field", Datum::Word(id));
+    let heading = UiText::plain("table.field").with("field", Datum::Keyword(id));
     let cells = vec![StateCell::new(String::new()); MAX_NODES.into()];
-    StateColumn { id, about: heading.clone(), heading, priority: 0, min_width: 0, cells }
+    StateColumn { id, description: heading.clone(), heading, priority: 0, min_width: 0, cells }
 }
 
 /// A tile as plain text, with a check mark if it is committed.
 fn tile_text(tile: &Tile, catalog: &MessageCatalog) -> String {
-    let text = format!("{} {}", tile.prefix, catalog.format(&tile.text));
+    let text = format!("{} {}", tile.epoch_label, catalog.format(&tile.text));
     let mark = if tile.committed { " ✓" } else { "" };
     format!("{}{mark}", text.trim())
 }
 
 /// A round with these phases, which is in the one whose catalog key is `current`.
-pub(super) fn round_in_phase(title: UiText, phases: &[&'static str], current: &str) -> Round {
+pub(super) fn round_in_phase(title: UiText, phases: &[&'static str], current: &str) -> TrackedRound {
     let index = phases.iter().position(|phase| *phase == current).unwrap_or_default();
-    Round::new(title, None, phases).at(index, None)
+    TrackedRound::new(title, None, phases).at_phase(index, None)
 }
 
 /// The tile of a Raft log entry.

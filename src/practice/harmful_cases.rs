@@ -10,10 +10,10 @@
 
 use super::case::PracticeCase;
 use super::consequence::Consequence;
-use super::questions::{SETTINGS, Setting};
+use super::questions::{ClusterKind, SETTINGS};
 use super::random_runs::{Candidate, play};
 use super::wrong_answer::{MAX_STATES, can_harm};
-use crate::sim::tasks::{finish, pause};
+use crate::sim::tasks::{block_on, yield_now};
 
 static HARMFUL_CASES: &str = include_str!("../../assets/generated/harmful-cases.txt");
 
@@ -35,11 +35,11 @@ pub struct Aftermath {
 impl Aftermath {
     /// Computes the consequences of the answer with this index. Takes up to a third of a second.
     pub fn of(case: &PracticeCase, index: usize) -> Aftermath {
-        finish(Aftermath::look(case, index))
+        block_on(Aftermath::of_async(case, index))
     }
 
     /// The async version, which yields regularly for hosts without threads.
-    pub(crate) async fn look(case: &PracticeCase, index: usize) -> Aftermath {
+    pub(crate) async fn of_async(case: &PracticeCase, index: usize) -> Aftermath {
         let consequence = case.answer_async(index, MAX_STATES).await;
         let was_lucky = !is_violation(&consequence) && can_harm(case.setting(), case.effect_of(index));
         let elsewhere = if was_lucky { find_other_case(case, index, is_violation).await } else { None };
@@ -78,7 +78,7 @@ impl<'a> Mistake<'a> {
     }
 
     /// The kind of cluster that has the question.
-    fn setting(&self) -> Option<&'static Setting> {
+    fn setting(&self) -> Option<&'static ClusterKind> {
         let mut settings = SETTINGS.iter().copied().filter(|setting| setting.protocol == self.protocol);
         settings.find(|setting| setting.questions.iter().any(|question| question.name == self.question))
     }
@@ -136,7 +136,7 @@ fn is_violation_or_delay(consequence: &Consequence) -> bool {
 /// Another case with the same question and right answer, in which the wrong answer with this index does harm or costs
 /// time. It is returned with its consequence.
 pub fn elsewhere(case: &PracticeCase, index: usize) -> Option<(PracticeCase, Consequence)> {
-    finish(find_other_case(case, index, is_violation_or_delay))
+    block_on(find_other_case(case, index, is_violation_or_delay))
 }
 
 /// Another case with the same mistake whose consequence is of the wanted kind.
@@ -158,13 +158,13 @@ async fn find_other_case(
     for seed in seeds {
         // The same answer can be a different mistake in another state, so its effect must be the same too.
         if let Some((other, consequence)) = mistake.play(seed).await
-            && let Some(other_index) = case.place_in(&other, index)
+            && let Some(other_index) = case.answer_index_in(&other, index)
             && other.effect_of(other_index) == effect
             && is_wanted(&consequence)
         {
             return Some((other, consequence));
         }
-        pause().await;
+        yield_now().await;
     }
     None
 }

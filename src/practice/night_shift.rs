@@ -8,7 +8,7 @@
 
 use super::case::PracticeCase;
 use super::consequence::ExampleRun;
-use super::questions::{RUN_FORMAT, Setting, setting};
+use super::questions::{ClusterKind, RUN_FORMAT, setting};
 use super::random_events::first_node_down;
 use super::random_runs::{self, ReadingLimits};
 use super::rng::{Rng, leader, pick_weighted};
@@ -16,7 +16,7 @@ use super::wrong_answer::{MAX_STATES, can_harm, search_for_harm};
 use crate::catalog::{Setup, protocol};
 use crate::model::{Diagnostic, Event, NodeId};
 use crate::sim::Simulation;
-use crate::sim::tasks::finish;
+use crate::sim::tasks::block_on;
 use std::sync::Arc;
 
 /// The shift uses the kind of cluster in which this rule is practiced, which is plain Raft.
@@ -56,7 +56,7 @@ struct WrongAnswer {
 impl NightShift {
     /// Starts a shift and runs the cluster up to the first question. The same seed gives the same shift.
     pub fn new(seed: u64) -> Result<NightShift, Diagnostic> {
-        let setting = setting(RULE).ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))?;
+        let setting = setting(RULE).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
         let mut setup = Setup::new(protocol(setting.protocol)?);
         setup.config.format = RUN_FORMAT;
         setup.config.nodes = NODES;
@@ -65,7 +65,7 @@ impl NightShift {
         let mut rng = Rng::new(seed);
         let mut run = ExampleRun::start(setup)?;
         let case = run_to_next_case(setting, &mut rng, &mut Vec::new(), &mut run);
-        let case = case.ok_or_else(|| Diagnostic::plain("practice.trouble.none"))?.into();
+        let case = case.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?.into();
         Ok(NightShift {
             rng,
             case,
@@ -85,7 +85,7 @@ impl NightShift {
 
     /// The current case, to share.
     #[cfg(feature = "screen")]
-    pub(crate) fn shared(&self) -> Arc<PracticeCase> {
+    pub(crate) fn shared_case(&self) -> Arc<PracticeCase> {
         self.case.clone()
     }
 
@@ -110,7 +110,7 @@ impl NightShift {
     }
 
     /// The case that made the harm possible, and the index of the wrong answer.
-    pub fn wrong(&self) -> Option<(&Arc<PracticeCase>, usize)> {
+    pub fn harmful_mistake(&self) -> Option<(&Arc<PracticeCase>, usize)> {
         self.cause.as_ref().map(|cause| (&cause.case, cause.index))
     }
 
@@ -118,7 +118,7 @@ impl NightShift {
     /// a second.
     #[must_use]
     pub fn answer(self, index: usize) -> NightShift {
-        finish(self.answer_async(index))
+        block_on(self.answer_async(index))
     }
 
     /// The async version, which yields regularly for hosts without threads.
@@ -195,14 +195,14 @@ fn play_answer(case: &PracticeCase, index: usize) -> ExampleRun {
 
 /// Continues until the learner's node must answer. `None` if a guarantee is violated first.
 fn run_to_next_case(
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     rng: &mut Rng,
     planned: &mut Vec<Event>,
     run: &mut ExampleRun,
 ) -> Option<PracticeCase> {
     let me = NodeId::new(LEARNER_NODE)?;
     for _ in 0..MAX_QUIET_EVENTS {
-        let sim = run.session.present();
+        let sim = run.session.cluster();
         let Some(event) = planned.pop().or_else(|| next_event(rng, setting, sim)) else { continue };
         if matches!(event, Event::Request(..)) && has_full_log(sim) {
             continue;
@@ -227,7 +227,7 @@ fn run_to_next_case(
 
 /// Whether some log is as long as a learner should have to read.
 fn has_full_log(sim: &dyn Simulation) -> bool {
-    let mut logs = sim.config().all().filter_map(|node| sim.node(node).log());
+    let mut logs = sim.config().node_ids().filter_map(|node| sim.node(node).log());
     logs.any(|log| log.last_index() >= LIMITS.entries)
 }
 
@@ -251,17 +251,17 @@ const DISTURBANCES: [(Disturbance, usize); 5] = [
 ];
 
 /// The next event. It is usually the scheduled one, so that there is a leader and clients get answers.
-fn next_event(rng: &mut Rng, setting: &Setting, sim: &dyn Simulation) -> Option<Event> {
+fn next_event(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
     let disturbance = match pick_weighted(rng, &DISTURBANCES) {
         Disturbance::Request => (setting.random_request)(rng, sim),
         Disturbance::DropOldestMessage => {
-            sim.flights().first().map(|oldest| Event::Drop(oldest.message().id()))
+            sim.messages_in_flight().first().map(|oldest| Event::Drop(oldest.message().id()))
         }
         Disturbance::CrashLeader => crash_of_leader(rng, sim),
         Disturbance::Restart => first_node_down(sim).map(Event::Restart),
         Disturbance::Nothing => None,
     };
-    disturbance.or_else(|| sim.next().map(|(event, _)| event))
+    disturbance.or_else(|| sim.next_event().map(|(event, _)| event))
 }
 
 /// Crashes a leader, unless a node is already down.

@@ -56,7 +56,7 @@ impl Question {
     }
 
     /// The index of the right answer.
-    pub fn right(&self) -> usize {
+    pub fn correct_index(&self) -> usize {
         match self {
             Question::Node(case) => case.correct_index(),
             Question::Cluster(question) => question.right,
@@ -93,10 +93,10 @@ impl Question {
     }
 
     /// The question itself, such as “What do you answer?”
-    pub(crate) fn asks(&self) -> UiText {
+    pub(crate) fn question_text(&self) -> UiText {
         match self {
             Question::Node(case) => case.question_text(),
-            Question::Cluster(question) => question.asks.clone(),
+            Question::Cluster(question) => question.question_text.clone(),
         }
     }
 
@@ -105,20 +105,20 @@ impl Question {
         match self {
             Question::Node(case) => case.why(catalog),
             Question::Cluster(question) => {
-                describe::sentences(question.why.iter().map(|text| catalog.format(text)))
+                describe::join_sentences(question.why.iter().map(|text| catalog.format(text)))
             }
         }
     }
 
     /// The takeaway, in one sentence.
-    pub(crate) fn remember(&self) -> UiText {
+    pub(crate) fn takeaway(&self) -> UiText {
         UiText::plain(format!("practice.trap.{}", self.trap()))
     }
 
     /// Identifies the question and its right answer by names and numbers, so that new wording does not change it.
     #[cfg(feature = "terminal")]
     pub(crate) fn identity(&self) -> String {
-        let mut identity = format!("{} {}", self.trap(), self.right());
+        let mut identity = format!("{} {}", self.trap(), self.correct_index());
         if let Some(case) = self.case() {
             let session = case.session();
             let seed = session.setup().config.seed;
@@ -137,7 +137,7 @@ impl Question {
     pub(super) fn signature(&self) -> String {
         let catalog = Language::En.catalog();
         let mut text = self.givens().lines(catalog).concat();
-        for sentence in self.message_text().into_iter().chain(self.facts()).chain([self.asks()]) {
+        for sentence in self.message_text().into_iter().chain(self.facts()).chain([self.question_text()]) {
             text.push_str(&catalog.format(&sentence));
         }
         without_node_numbers(&text)

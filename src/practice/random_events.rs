@@ -1,7 +1,7 @@
 //! The random choices in a run: its cluster, and each next event. Nodes crash, and messages are late, duplicated or
 //! lost.
 
-use super::questions::{NO_OPTION, RUN_FORMAT, Setting};
+use super::questions::{ClusterKind, NO_OPTION, RUN_FORMAT};
 use super::rng::{Rng, pick_weighted, random_node};
 use crate::catalog::{Setup, protocol};
 use crate::model::{AnyInFlight, Diagnostic, Event, MessageId, NodeId};
@@ -33,7 +33,7 @@ const EVENT_WEIGHTS: [(EventKind, usize); 7] = [
 ];
 
 /// A cluster with a random size, option and initial disks.
-pub(super) fn random_setup(setting: &Setting, rng: &mut Rng, seed: u64) -> Result<Setup, Diagnostic> {
+pub(super) fn random_setup(setting: &ClusterKind, rng: &mut Rng, seed: u64) -> Result<Setup, Diagnostic> {
     let mut setup = Setup::new(protocol(setting.protocol)?);
     setup.config.nodes = rng.pick(setting.nodes).copied().unwrap_or(3);
     setup.config.seed = seed;
@@ -43,14 +43,14 @@ pub(super) fn random_setup(setting: &Setting, rng: &mut Rng, seed: u64) -> Resul
     {
         setup.set("option", option)?;
     }
-    setup.plants = (setting.initial_disks)(rng, setup.config.nodes);
+    setup.given_state = (setting.initial_disks)(rng, setup.config.nodes);
     Ok(setup)
 }
 
 /// A random next event, which is usually a delivery.
 pub(super) fn random_event(
     rng: &mut Rng,
-    setting: &Setting,
+    setting: &ClusterKind,
     sim: &dyn Simulation,
     flights: &[AnyInFlight],
 ) -> Option<Event> {
@@ -68,7 +68,7 @@ pub(super) fn random_event(
 
 /// Keeps a run going when the chosen kind of event is impossible. If both a request and a timeout are possible, they
 /// are equally likely.
-fn request_or_timeout(rng: &mut Rng, setting: &Setting, sim: &dyn Simulation) -> Option<Event> {
+fn request_or_timeout(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
     if let Some(request) = (setting.random_request)(rng, sim)
         && rng.below(2) == 0
     {
@@ -86,12 +86,12 @@ fn random_message(rng: &mut Rng, flights: &[AnyInFlight]) -> Option<MessageId> {
 /// Fires any armed timer of a running node.
 fn random_timeout(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
     let mut timeouts = Vec::new();
-    for node in sim.config().all().map(|node| sim.node(node)).filter(|node| node.up) {
-        timeouts.extend(node.timers.iter().map(|(timer, _)| Event::Fire(node.id, timer, None)));
+    for node in sim.config().node_ids().map(|node| sim.node(node)).filter(|node| node.up) {
+        timeouts.extend(node.timers.iter().map(|(timer, _)| Event::Timeout(node.id, timer, None)));
     }
     rng.pick(&timeouts).cloned()
 }
 
 pub(super) fn first_node_down(sim: &dyn Simulation) -> Option<NodeId> {
-    sim.config().all().find(|node| !sim.node(*node).up)
+    sim.config().node_ids().find(|node| !sim.node(*node).up)
 }

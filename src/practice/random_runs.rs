@@ -10,7 +10,7 @@
 //! Before each event, the tables in [`questions`](super::questions) are consulted. Every trap that is set in a question
 //! with exactly one right answer makes a [`Candidate`].
 
-use super::questions::{PossibleAnswer, PracticeQuestion, Setting, Trap};
+use super::questions::{ClusterKind, PossibleAnswer, PracticeQuestion, Trap};
 use super::random_events::{EVENTS_PER_RUN, random_event, random_setup};
 use super::rng::Rng;
 use super::scenarios::{self, Scenario};
@@ -41,7 +41,7 @@ pub(super) struct ReadingLimits {
 /// A candidate for a case.
 #[derive(Clone, Debug)]
 pub(crate) struct Candidate {
-    pub(crate) setting: &'static Setting,
+    pub(crate) setting: &'static ClusterKind,
     pub(crate) setup: Setup,
     /// The run up to the case.
     pub(crate) earlier_events: Vec<Event>,
@@ -72,7 +72,7 @@ pub(super) fn starts_from_scenario(rng: &mut Rng) -> bool {
 
 /// Plays a run, and calls `visit` for each possible case.
 pub(crate) fn play(
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     seed: u64,
     visit: &mut dyn FnMut(Candidate),
 ) -> Result<(), Diagnostic> {
@@ -92,7 +92,7 @@ pub(crate) fn play(
     }
 
     for _ in 0..EVENTS_PER_RUN {
-        let flights = sim.flights();
+        let flights = sim.messages_in_flight();
         let Some(event) = random_event(&mut rng, setting, &*sim, &flights) else { break };
         let questions = applicable_questions(setting, &*sim, &event, &flights, DEFAULT_LIMITS);
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
@@ -109,14 +109,15 @@ pub(crate) fn play(
 
 /// A question to the node `me` about the next event of a session, if one applies and agrees with the protocol.
 pub(super) fn candidate_in_session(
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     session: &Session,
     event: &Event,
     me: NodeId,
     limits: ReadingLimits,
 ) -> Option<Candidate> {
-    let sim = session.present();
-    let question = applicable_questions(setting, sim, event, &sim.flights(), limits).into_iter().next()?;
+    let sim = session.cluster();
+    let question =
+        applicable_questions(setting, sim, event, &sim.messages_in_flight(), limits).into_iter().next()?;
     if question.me.id != me {
         return None;
     }
@@ -134,7 +135,7 @@ pub(super) fn candidate_in_session(
 
 /// A question and trap that apply to an event, before the protocol's step is known.
 struct ApplicableQuestion {
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     /// The node before the event.
     me: NodeFacts,
     question: &'static PracticeQuestion,
@@ -185,11 +186,15 @@ impl Arrival {
                 if message.from() == message.to() {
                     return None;
                 }
-                Some(Arrival { node: message.to(), about: message.kind().line, message: Some(message) })
+                Some(Arrival {
+                    node: message.to(),
+                    about: message.kind().script_name,
+                    message: Some(message),
+                })
             }
             Event::Request(node, _) => Some(Arrival { node: *node, about: "request", message: None }),
             Event::Read(node, ..) => Some(Arrival { node: *node, about: "read", message: None }),
-            Event::Fire(node, ..) => Some(Arrival { node: *node, about: "fire", message: None }),
+            Event::Timeout(node, ..) => Some(Arrival { node: *node, about: "fire", message: None }),
             _ => None,
         }
     }
@@ -197,7 +202,7 @@ impl Arrival {
 
 /// The questions about an event before it happens, once for each of their traps that is set.
 fn applicable_questions(
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     sim: &dyn Simulation,
     event: &Event,
     flights: &[AnyInFlight],
@@ -241,14 +246,14 @@ fn complexity(sim: &dyn Simulation, messages_in_flight: usize, limits: ReadingLi
     let mut highest_term = 0;
     let mut longest_log = 0;
     let mut competing_nodes = 0;
-    for node in sim.config().all().map(|node| sim.node(node)) {
+    for node in sim.config().node_ids().map(|node| sim.node(node)) {
         let log = node.log().unwrap_or_default();
         // Every term from that of the first entry to the current one may appear in the question.
         let oldest_term = log.term_at(1).unwrap_or(node.epoch).min(node.epoch);
         lowest_term = lowest_term.min(oldest_term.max(1));
         highest_term = highest_term.max(node.epoch);
         longest_log = longest_log.max(log.last_index());
-        if node.up && node.status.doing != Activity::Rests {
+        if node.up && node.status.activity != Activity::Following {
             competing_nodes += 1;
         }
     }

@@ -2,7 +2,7 @@
 //!
 //! Unlike [`random_runs`](super::random_runs), it includes events that would make no good question for a learner.
 
-use super::questions::{SETTINGS, Setting, Trap};
+use super::questions::{ClusterKind, SETTINGS, Trap};
 use super::random_events::{EVENTS_PER_RUN, random_event, random_setup};
 use super::random_runs::Arrival;
 use super::rng::{Rng, random_node};
@@ -39,7 +39,7 @@ pub(crate) fn walk(
     let mut observer = Observer { setting, setup: &setup, events: Vec::new(), visit };
 
     for _ in 0..EVENTS_PER_RUN {
-        let Some(event) = random_event(&mut rng, setting, &*sim, &sim.flights()) else { break };
+        let Some(event) = random_event(&mut rng, setting, &*sim, &sim.messages_in_flight()) else { break };
         let before = sim.fork();
 
         // Clients do not always ask the leader, so each request is also tried at a random node, outside the run.
@@ -78,14 +78,14 @@ pub(crate) fn walk_session(
 }
 
 /// The basic kind of cluster for a protocol.
-fn first_setting(protocol: &str) -> Result<&'static Setting, Diagnostic> {
+fn first_setting(protocol: &str) -> Result<&'static ClusterKind, Diagnostic> {
     let setting = SETTINGS.iter().copied().find(|setting| setting.protocol == protocol);
-    setting.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))
+    setting.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
 }
 
 /// Passes the steps of one run to a visitor.
 struct Observer<'a> {
-    setting: &'static Setting,
+    setting: &'static ClusterKind,
     setup: &'a Setup,
     /// The events so far.
     events: Vec<Event>,
@@ -96,7 +96,7 @@ impl Observer<'_> {
     /// Visits a step, if it is one in which a node handles a message, a request or a timer.
     fn observe(&mut self, before: &dyn Simulation, step: &Step) {
         let event = &step.event;
-        let Some(arrival) = Arrival::new(event, &before.flights()) else { return };
+        let Some(arrival) = Arrival::new(event, &before.messages_in_flight()) else { return };
         let me = before.node(arrival.node);
         let node_count = usize::from(self.setup.config.nodes);
         let view = NodeView { me: &me, event, message: step.message(), node_count };
@@ -109,7 +109,7 @@ impl Observer<'_> {
         }
 
         let about = match event {
-            Event::Fire(_, timer, _) => timer.name,
+            Event::Timeout(_, timer, _) => timer.name,
             _ => arrival.about,
         };
         (self.visit)(&ObservedStep { setup: self.setup, events: &self.events, before, about, step, traps });

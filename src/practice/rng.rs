@@ -1,28 +1,28 @@
 //! The random choices that the generators of questions share.
 
-use crate::model::{Activity, NodeFacts, NodeId, majority};
+use crate::model::{Activity, NodeFacts, NodeId, majority_size};
 use crate::sim::Simulation;
 
 pub(crate) use crate::sim::rng::Rng;
 
 /// A random running node. `None` unless a majority would still be running without it.
 pub(crate) fn random_node(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
-    let up: Vec<NodeId> = sim.config().all().filter(|node| sim.node(*node).up).collect();
+    let up: Vec<NodeId> = sim.config().node_ids().filter(|node| sim.node(*node).up).collect();
     let node = *rng.pick(&up)?;
 
-    let majority = majority(sim.config().nodes.into());
+    let majority = majority_size(sim.config().nodes.into());
     if up.len() > majority { Some(node) } else { None }
 }
 
 /// A random running node among those that believe that they lead.
 pub(crate) fn leader(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
     let leaders: Vec<NodeId> =
-        sim.config().all().filter(|node| is_running_leader(&sim.node(*node))).collect();
+        sim.config().node_ids().filter(|node| is_running_leader(&sim.node(*node))).collect();
     rng.pick(&leaders).copied()
 }
 
 pub(super) fn is_running_leader(node: &NodeFacts) -> bool {
-    node.up && node.status.doing == Activity::Leads
+    node.up && node.status.activity == Activity::Leading
 }
 
 /// A random amount for a bank account: 10, 20 and so on up to 90.
@@ -45,5 +45,5 @@ pub(super) fn pick_weighted<T: Copy>(rng: &mut Rng, choices: &[(T, usize)]) -> T
 
 /// Puts items in a random order.
 pub(super) fn shuffle<T>(rng: &mut Rng, items: &mut [T]) {
-    items.sort_by_cached_key(|_| rng.number());
+    items.sort_by_cached_key(|_| rng.next_u64());
 }

@@ -71,7 +71,7 @@ impl Sabotage {
                 return Ok(());
             }
         }
-        Err(Diagnostic::plain("practice.trouble.none"))
+        Err(Diagnostic::from_key("practice.trouble.none"))
     }
 
     pub(crate) fn case(&self) -> &Arc<PracticeCase> {
@@ -84,7 +84,7 @@ impl Sabotage {
     }
 
     /// The consequences of an answer by its index.
-    pub(crate) fn comes(&self, index: usize) -> Option<&Arc<Aftermath>> {
+    pub(crate) fn consequences(&self, index: usize) -> Option<&Arc<Aftermath>> {
         self.consequences.get(index)
     }
 

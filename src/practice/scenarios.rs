@@ -3,12 +3,12 @@
 //!
 //! They are fixed lists of events in `assets/practice/scenarios.toml`, so that editing a lesson changes no seeded exam.
 
-use super::questions::{NO_OPTION, RUN_FORMAT, Setting};
+use super::questions::{ClusterKind, NO_OPTION, RUN_FORMAT};
 use super::rng::Rng;
 use crate::catalog::{Setup, TraceReader, protocol};
 use crate::model::{Diagnostic, Event};
 use crate::session::Session;
-use crate::sim::script::{Address, ScriptCommand};
+use crate::sim::script::{MessageSelector, ScriptCommand};
 use serde::Deserialize;
 use std::sync::{Arc, LazyLock};
 
@@ -48,7 +48,7 @@ pub(super) struct Scenario {
 }
 
 /// A random prefix of a random scenario for this kind of cluster. `None` if no suitable one is found.
-pub(super) fn draw(rng: &mut Rng, setting: &Setting) -> Option<Scenario> {
+pub(super) fn draw(rng: &mut Rng, setting: &ClusterKind) -> Option<Scenario> {
     let stored = (0..MAX_ATTEMPTS).find_map(|_| {
         let number = rng.below(FILE.numbers);
         FILE.scenarios.iter().find(|stored| stored.number == number && stored.suits(setting))
@@ -64,7 +64,7 @@ pub(super) fn draw(rng: &mut Rng, setting: &Setting) -> Option<Scenario> {
 }
 
 impl StoredScenario {
-    fn suits(&self, setting: &Setting) -> bool {
+    fn suits(&self, setting: &ClusterKind) -> bool {
         self.protocol == setting.protocol
             && setting.options.contains(&NO_OPTION)
             && setting.nodes.contains(&self.nodes)
@@ -81,7 +81,7 @@ impl StoredScenario {
         for line in &self.events[..length] {
             events.push(match session.parse(line).ok()?? {
                 ScriptCommand::Event(event) => event,
-                ScriptCommand::Message(verb, Address::Number(id)) => verb.event(id),
+                ScriptCommand::Message(verb, MessageSelector::Id(id)) => verb.event(id),
                 _ => return None,
             });
         }
@@ -91,7 +91,7 @@ impl StoredScenario {
     fn setup(&self) -> Result<Setup, Diagnostic> {
         let mut setup = match &self.trace {
             Some(trace) => {
-                let recording = TraceReader::text("trace", trace).map_err(|(_, error)| error)?;
+                let recording = TraceReader::parse("trace", trace).map_err(|(_, error)| error)?;
                 Setup::of_recording(Arc::new(recording))?
             }
             None => Setup::new(protocol(&self.protocol)?),

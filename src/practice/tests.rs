@@ -2,7 +2,7 @@
 
 use super::case::PracticeCase;
 use super::harmful_cases::{Mistake, SHORT_SEARCH_STATES, precomputed_cases};
-use super::questions::{AnswerEffect, PracticeQuestion, SETTINGS, Setting, traps};
+use super::questions::{AnswerEffect, ClusterKind, PracticeQuestion, SETTINGS, traps};
 use super::random_runs::{Candidate, play, starts_from_scenario};
 use super::rng::Rng;
 use super::{Aftermath, Consequence, MasteryByRule, NightShift, Pool, Round, SHIFT_LENGTH, all_rules, rules};
@@ -10,7 +10,7 @@ use crate::catalog::protocol;
 use crate::i18n::Language;
 use crate::model::Datum;
 use crate::protocol::raft::rules::LATE_VOTE;
-use crate::sim::tasks::finish;
+use crate::sim::tasks::block_on;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -129,7 +129,7 @@ fn first_round_answers_and_positions_vary() {
             let case = round.case();
             *right_answers.entry(case.right_answer().name).or_insert(0) += 1;
             indexes.insert(case.correct_index());
-            round.take(true);
+            round.record_answer(true);
             if round.is_over() {
                 break;
             }
@@ -156,7 +156,7 @@ fn a_night_shift_without_mistakes_ends_without_harm() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
-    let case = finish(super::pool::find_case(&mut Rng::new(1), "terms", "late-yes")).unwrap();
+    let case = block_on(super::pool::find_case(&mut Rng::new(1), "terms", "late-yes")).unwrap();
     let counts = |name| {
         let effect = case.effect_of(case.index_of(name).unwrap());
         matches!(effect, AnswerEffect::WithBugs(bugs) if bugs == [&LATE_VOTE])
@@ -168,7 +168,7 @@ fn heavy_counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
     let history = aftermath.consequence().example_run().unwrap().session.history();
     let bugs = history.moments_to(history.cursor()).map(|moment| moment.event.to_string());
     assert_eq!(bugs.filter(|line| line.starts_with("break")).collect::<Vec<_>>(), ["break late-vote"]);
-    assert_eq!(case.remember_after(index).key, "practice.trap.late-yes");
+    assert_eq!(case.takeaway_after(index).key, "practice.trap.late-yes");
 }
 
 /// A number from an environment variable.
@@ -198,7 +198,8 @@ fn tally_wrong_answers(protocol: &str, cases: usize) -> Tally {
                 (Consequence::Harm(_), _) => tally.harmful += 1,
                 (Consequence::Slower(_), _) => tally.slower += 1,
                 (_, Some(_)) => tally.harmful_elsewhere += 1,
-                (Consequence::Lucky(example), None) if example.says[0].key != "practice.lucky.nothing" => {}
+                (Consequence::Harmless(example), None)
+                    if example.sentences[0].key != "practice.lucky.nothing" => {}
                 (_, None) => tally.unexplained.push(format!("{:?}", Mistake::of(&case, index))),
             }
         }
@@ -211,7 +212,7 @@ fn tally_wrong_answers(protocol: &str, cases: usize) -> Tally {
 fn heavy_an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
     let mut rng = Rng::new(1);
     let harms = |_| {
-        let case = finish(super::pool::find_case(&mut rng, "commit", "older-term")).unwrap();
+        let case = block_on(super::pool::find_case(&mut rng, "commit", "older-term")).unwrap();
         matches!(case.answer(case.index_of("yes").unwrap()), Consequence::Harm(_))
     };
     assert!((0..8).any(harms));
@@ -221,7 +222,7 @@ fn heavy_an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn precomputed_cases_are_harmful() {
     let harmless: Vec<_> =
-        precomputed_cases().filter(|(mistake, seed)| finish(mistake.play(*seed)).is_none()).collect();
+        precomputed_cases().filter(|(mistake, seed)| block_on(mistake.play(*seed)).is_none()).collect();
     assert!(harmless.is_empty(), "see `harmful_cases.rs`: nothing comes of {harmless:?}");
 }
 
@@ -259,7 +260,7 @@ impl Example {
         match consequence {
             Consequence::Harm(run) => Example::Harm { steps: run.steps() },
             Consequence::Slower(run) => {
-                let mut values = run.says.iter().flat_map(|text| &text.values);
+                let mut values = run.sentences.iter().flat_map(|text| &text.arguments);
                 let delay = values
                     .find_map(|(_, value)| if let Datum::Number(ms) = value { Some(*ms) } else { None });
                 Example::Delay { ms: Reverse(delay.unwrap_or(0)) }
@@ -300,14 +301,14 @@ fn write_rows(best_runs: &BTreeMap<String, BestRun>) -> String {
 }
 
 /// Whether a setting can have rows that begin with `only`.
-fn is_selected(setting: &Setting, only: &str) -> bool {
+fn is_selected(setting: &ClusterKind, only: &str) -> bool {
     let mut names =
         setting.questions.iter().map(|question| format!("{} {}", setting.protocol, question.name));
     names.any(|name| name.starts_with(only) || only.starts_with(&name))
 }
 
 /// The first candidate of a run for each question and right answer.
-fn first_candidates(setting: &'static Setting, seed: u64) -> Vec<Candidate> {
+fn first_candidates(setting: &'static ClusterKind, seed: u64) -> Vec<Candidate> {
     let mut seen = BTreeSet::new();
     let mut candidates = Vec::new();
     play(setting, seed, &mut |candidate| {

@@ -2,7 +2,8 @@
 //! traps may use nothing else.
 
 use crate::model::{
-    AnyEnvelope, Ballot, Command, Datum, Entries, Event, Field, Log, NodeFacts, NodeId, NodeSet, majority,
+    AnyEnvelope, Ballot, Command, Datum, Entries, Event, Field, Log, NodeFacts, NodeId, NodeSet,
+    majority_size,
 };
 
 /// A node just before it handles an event. A field that does not exist reads as nothing, 0, false or an empty set.
@@ -36,7 +37,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn has_role(&self, role: &'static str) -> bool {
-        self.me.field("role") == Some(Datum::Word(role))
+        self.me.field("role") == Some(Datum::Keyword(role))
     }
 
     pub(crate) fn log(&self) -> Log {
@@ -77,7 +78,7 @@ impl NodeView<'_> {
 
     /// The kind of the message as scripts name it, or an empty string.
     pub(crate) fn message_kind(&self) -> &'static str {
-        self.message.map_or("", |message| message.kind().line)
+        self.message.map_or("", |message| message.kind().script_name)
     }
 
     pub(crate) fn sender(&self) -> Option<NodeId> {
@@ -85,7 +86,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn majority(&self) -> usize {
-        majority(self.node_count)
+        majority_size(self.node_count)
     }
 }
 

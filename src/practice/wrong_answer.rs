@@ -10,14 +10,14 @@
 
 use super::case::PracticeCase;
 use super::consequence::{Consequence, ExampleRun};
-use super::questions::{AnswerEffect, Setting};
+use super::questions::{AnswerEffect, ClusterKind};
 use crate::catalog::protocol;
 use crate::model::{AnyEnvelope, Event, InjectedBug, UiText};
 use crate::search::{self, Search};
 use crate::session::Session;
 use crate::sim::Simulation;
-use crate::sim::tasks::{finish, pause};
-use crate::sim::threads::slice;
+use crate::sim::tasks::{block_on, yield_now};
+use crate::sim::threads::states_per_slice;
 
 /// The maximum number of states in each stage of the search for a violation.
 pub(super) const MAX_STATES: u64 = 8_000;
@@ -35,7 +35,7 @@ impl PracticeCase {
 
     /// Like [`PracticeCase::answer`], with a limit on the number of states.
     pub(super) fn answer_within(&self, index: usize, states: u64) -> Consequence {
-        finish(self.answer_async(index, states))
+        block_on(self.answer_async(index, states))
     }
 
     /// The async version, which yields regularly for hosts without threads.
@@ -49,7 +49,7 @@ impl PracticeCase {
 
 /// The consequence of an answer that does no visible harm. The catalog `key` says why.
 fn harmless(example: ExampleRun, key: &'static str) -> Consequence {
-    Consequence::Lucky(Box::new(ExampleRun { says: vec![UiText::plain(key)], ..example }))
+    Consequence::Harmless(Box::new(ExampleRun { sentences: vec![UiText::plain(key)], ..example }))
 }
 
 /// The consequence of a wrong answer with this effect.
@@ -64,7 +64,7 @@ async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u
     let is_simulated = example.answer(case, effect).is_some();
     let right_run = if is_simulated { play_right_answer(case, effect) } else { None };
     let Some(right_run) = right_run else { return harmless(example, "practice.described.unsimulated") };
-    if example.session.present().fingerprint() == right_run.fingerprint() {
+    if example.session.cluster().fingerprint() == right_run.fingerprint() {
         return harmless(example, "practice.lucky.same");
     }
 
@@ -79,7 +79,7 @@ async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u
 
 /// The events that lead from the wrong answer to harm, if any are found. They are empty if the harm is already done.
 async fn events_to_harm(
-    setting: &Setting,
+    setting: &ClusterKind,
     effect: AnswerEffect,
     example: &ExampleRun,
     max_states: u64,
@@ -94,12 +94,12 @@ async fn events_to_harm(
 }
 
 /// The consequence of an answer after which these events do harm.
-fn harmful(mut example: ExampleRun, events: &[Event], setting: &Setting) -> Consequence {
+fn harmful(mut example: ExampleRun, events: &[Event], setting: &ClusterKind) -> Consequence {
     let replayed = example.act_all(events);
     debug_assert!(replayed.is_some(), "what a search has found can be played");
 
     // Some harm, such as a negative balance, violates no guarantee, so the run has no sentence for it.
-    let sentences = &mut example.says;
+    let sentences = &mut example.sentences;
     if sentences.is_empty() {
         sentences.push(UiText::plain(format!("practice.harm.{}", setting.protocol)));
     }
@@ -108,7 +108,7 @@ fn harmful(mut example: ExampleRun, events: &[Event], setting: &Setting) -> Cons
 
 /// The cluster after the right answer. If the wrong answer involves a restart, so does this run, to be comparable.
 fn play_right_answer(case: &PracticeCase, wrong_effect: AnswerEffect) -> Option<Box<dyn Simulation>> {
-    let mut sim = case.session().present().fork();
+    let mut sim = case.session().cluster().fork();
     let now = sim.time();
     sim.apply(case.event(), now).ok()?;
 
@@ -130,7 +130,7 @@ fn measure_delay(
     let is_ignored_request =
         effect == AnswerEffect::Nothing && matches!(case.event(), Event::Request(..) | Event::Read(..));
     let wrong_time =
-        if is_ignored_request { None } else { time_of_objective(example.session.present(), case) };
+        if is_ignored_request { None } else { time_of_objective(example.session.cluster(), case) };
     let right_time = time_of_objective(right_run, case);
 
     let delay_key = case.objective().text_key;
@@ -151,12 +151,12 @@ fn measure_delay(
     };
 
     example.run_until(wrong_time.unwrap_or(right_run.time() + OBSERVATION_MS));
-    example.says = vec![text];
+    example.sentences = vec![text];
     Consequence::Slower(Box::new(example))
 }
 
 /// Whether the answer can violate a guarantee. Ignoring a message cannot, because the network could have dropped it.
-pub(super) fn can_harm(setting: &Setting, effect: AnswerEffect) -> bool {
+pub(super) fn can_harm(setting: &ClusterKind, effect: AnswerEffect) -> bool {
     match effect {
         AnswerEffect::Right | AnswerEffect::Nothing | AnswerEffect::Described(_) => false,
         AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs) => {
@@ -167,7 +167,7 @@ pub(super) fn can_harm(setting: &Setting, effect: AnswerEffect) -> bool {
 }
 
 /// Whether an injected bug is known to violate a guarantee in some run.
-fn has_counterexample(setting: &Setting, bug: &InjectedBug) -> bool {
+fn has_counterexample(setting: &ClusterKind, bug: &InjectedBug) -> bool {
     let Ok(entry) = protocol(setting.protocol) else { return false };
     entry.profile.counterexamples_of(bug).next().is_some()
 }
@@ -186,7 +186,7 @@ const WITH_FAULTS: Stage = Stage { faults: 1, traffic: 1 };
 
 /// The shortest sequence of events after which the expression `harm` holds, within small bounds.
 pub(super) async fn search_for_harm(session: &Session, harm: &str, max_states: u64) -> Option<Vec<Event>> {
-    let from = session.present();
+    let from = session.cluster();
     // Among five nodes, requests and heartbeats use up the states before an election is over, as in Figure 8.
     let stages: &[Stage] = if from.config().nodes >= 5 {
         &[ONLY_ELECTIONS, WITH_TRAFFIC, WITH_FAULTS]
@@ -205,8 +205,8 @@ pub(super) async fn search_for_harm(session: &Session, harm: &str, max_states: u
         let threads = 1;
         let mut search = Search::new(from, harm, &bounds, threads).ok()?;
         while search.progress().end.is_none() {
-            search.advance(slice(max_states)).ok()?;
-            pause().await;
+            search.advance(states_per_slice(max_states)).ok()?;
+            yield_now().await;
         }
         if let Some(events) = search.found() {
             return Some(events);
@@ -223,7 +223,7 @@ fn time_of_objective(from: &dyn Simulation, case: &PracticeCase) -> Option<u64> 
         if (case.objective().reached)(&*sim, case.me(), message) {
             return Some(sim.time());
         }
-        let (event, time) = sim.next()?;
+        let (event, time) = sim.next_event()?;
         sim.apply(&event, time).ok()?;
     }
     None

@@ -6,7 +6,7 @@ use super::score::{Score, Scores};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::course::{self, Next};
 use crate::lesson::library::LessonCard;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::text::join;
 
 /// The learner's progress at the end of a lesson.
@@ -37,10 +37,13 @@ impl Milestone {
         let parts = course::parts().into_iter().map(|part| self.dots(part, catalog));
         let progress = join(parts.chain([self.position(catalog)]), "   ");
 
-        let mut items = vec![SheetItem::marked(Tone::Right, result), SheetItem::plain(Tone::Tell, progress)];
+        let mut items = vec![
+            SheetItem::marked(TextRole::Right, result),
+            SheetItem::plain(TextRole::Explanation, progress),
+        ];
         items.extend(self.rules(language));
         if let Some(lesson @ Next::Lesson(_)) = next {
-            items.push(SheetItem::marked(Tone::Aim(false), lesson.announcement(catalog)));
+            items.push(SheetItem::marked(TextRole::Condition(false), lesson.announcement(catalog)));
         }
         items
     }
@@ -66,10 +69,12 @@ impl Milestone {
     /// A heading, and the rule of each lesson of the part that is done.
     pub fn rules(&self, language: Language) -> Vec<SheetItem> {
         let part = self.lesson.chapter;
-        let mut items =
-            vec![SheetItem::plain(Tone::Say, language.catalog().get(&format!("course.rules-{part}")))];
+        let mut items = vec![SheetItem::plain(
+            TextRole::Important,
+            language.catalog().get(&format!("course.rules-{part}")),
+        )];
         for card in course::lessons_of(part).filter(|card| self.is_done(card)) {
-            let tone = if card.id == self.lesson.id { Tone::NewRule } else { Tone::Aim(true) };
+            let tone = if card.id == self.lesson.id { TextRole::NewRule } else { TextRole::Condition(true) };
             items.push(SheetItem::marked(tone, card.rule(language)));
         }
         items

@@ -13,7 +13,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::course;
 use crate::lesson::library::LessonCard;
 use crate::lesson::mission::saved::is_further_mission;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 
 impl LessonRecord {
     /// Adds the results of a mission or a question that was opened without the rest of its lesson.
@@ -157,7 +157,7 @@ impl LessonScore {
             }
             None => title,
         };
-        SheetItem::marked(Tone::Aim(!status.is_open()), text)
+        SheetItem::marked(TextRole::Condition(!status.is_open()), text)
     }
 }
 
@@ -177,11 +177,11 @@ impl Scores {
 
     /// The page that ends a part: its score, and that of each lesson.
     pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        let mut items = vec![SheetItem::plain(Tone::Was, course::section_title(part, catalog))];
+        let mut items = vec![SheetItem::plain(TextRole::Earlier, course::section_title(part, catalog))];
 
         if let Some(score) = self.total(Some(part)).text_of_total(catalog) {
             items.push(SheetItem::plain(
-                Tone::Say,
+                TextRole::Important,
                 catalog.fill("course.your-score", &[("score", score.into())]),
             ));
         }

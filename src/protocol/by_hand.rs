@@ -4,8 +4,8 @@
 //! it. The test of each protocol defines what an edit does.
 
 use super::{Effects, Protocol, World};
-use crate::model::safety::judge;
-use crate::model::{BugSet, Change, Config, Event, NodeFacts, NodeId, NodeSet, SafetyHistory};
+use crate::model::safety::check_guarantees;
+use crate::model::{BugSet, Config, Event, NodeChange, NodeFacts, NodeId, NodeSet, SafetyHistory};
 
 const CLUSTER_SIZE: u8 = 3;
 const QUORUM: usize = 2;
@@ -21,7 +21,7 @@ struct TestNode<P> {
 
 impl<P: Protocol> TestNode<P> {
     fn new(id: NodeId) -> TestNode<P> {
-        TestNode { id, up: true, state: reboot(id, &P::Durable::default()) }
+        TestNode { id, up: true, state: reboot(id, &P::Disk::default()) }
     }
 
     fn facts(&self) -> NodeFacts {
@@ -39,13 +39,13 @@ impl<P: Protocol> TestNode<P> {
 }
 
 /// Starts a node with this disk, in a default cluster of three.
-pub(crate) fn reboot<P: Protocol>(id: NodeId, disk: &P::Durable) -> P {
+pub(crate) fn reboot<P: Protocol>(id: NodeId, disk: &P::Disk) -> P {
     let world = World {
         config: Config::default(),
-        broken: BugSet::default(),
+        injected_bugs: BugSet::default(),
         live: NodeSet::full(CLUSTER_SIZE),
         now: 0,
-        begun: false,
+        has_run_begun: false,
     };
     P::boot(id, disk.clone(), &mut Effects::new(id, None, world))
 }
@@ -69,10 +69,15 @@ pub(crate) fn violated_guarantees<P: Protocol>(script: &str, edit: Edit<P>) -> V
 
         let others = || nodes.iter().filter(|other| other.id != id).map(TestNode::facts).collect();
         let event = Event::Restart(id);
-        let change =
-            Change { event: Some(&event), quorum: QUORUM, before: &before, after: &after, others: &others };
-        (P::PROFILE.record)(&mut history, &change);
-        judge(P::PROFILE.guarantees, &change, &mut history, 1);
+        let change = NodeChange {
+            event: Some(&event),
+            quorum: QUORUM,
+            before: &before,
+            after: &after,
+            others: &others,
+        };
+        (P::PROFILE.record_change)(&mut history, &change);
+        check_guarantees(P::PROFILE.guarantees, &change, &mut history, 1);
     }
 
     history.violations.iter().map(|violation| violation.guarantee).collect()

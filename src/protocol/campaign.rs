@@ -43,18 +43,19 @@ impl Campaign {
     pub fn tally(node: &NodeFacts, facts: &Facts) -> Option<Tally> {
         let state = node.any_state();
         if let Some(raft) = state.downcast_ref() {
-            return raft::explain::status::election(raft, facts);
+            return raft::explain::status::election_tally(raft, facts);
         }
         if let Some(paxos) = state.downcast_ref() {
-            return paxos::explain::status::current(paxos, facts);
+            return paxos::explain::status::current_tally(paxos, facts);
         }
 
-        let proposer = state.downcast_ref::<MultiPaxos>()?.proposer().filter(|proposer| !proposer.leads)?;
-        Some(paxos::explain::status::promises(proposer.ballot, proposer.promises, facts))
+        let proposer =
+            state.downcast_ref::<MultiPaxos>()?.proposer().filter(|proposer| !proposer.is_leader)?;
+        Some(paxos::explain::status::promise_tally(proposer.ballot, proposer.promises, facts))
     }
 
     /// Compares a leader's term or ballot with that of this campaign.
-    pub fn rank_of(self, leader: &NodeFacts) -> Ordering {
+    pub fn compare_leader(self, leader: &NodeFacts) -> Ordering {
         let epoch = leader.status.epoch;
         match self {
             Campaign::PreVote { term, .. } | Campaign::Election { term } => epoch.cmp(&term),

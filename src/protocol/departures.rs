@@ -3,7 +3,7 @@
 //! The reasons of a step come from the built-in node, which takes the same step. They describe the server only if it
 //! did the same. Otherwise the step first says how the two differ, and the reasons become what was expected.
 
-use super::external::{Difference, ExternalServer, blame, main_rule, sent_by};
+use super::external::{Difference, ExternalServer, main_rule, put_mismatch_first, sent_by};
 use super::{Effect, Effects, Message, Protocol};
 use crate::model::{NodeId, Reason};
 
@@ -40,9 +40,9 @@ impl<P: Protocol> BuiltInStep<P> {
         let difference = self.state_difference(server, actual, out);
         if let Some(departure) = difference.or_else(|| self.omitted_message(out)) {
             if departure.rule.name == FREE_CHOICE {
-                out.all.retain(|effect| !matches!(effect, Effect::Because(_)));
+                out.list.retain(|effect| !matches!(effect, Effect::Because(_)));
             }
-            blame(departure, out);
+            put_mismatch_first(departure, out);
         }
     }
 
@@ -75,9 +75,9 @@ impl<P: Protocol> BuiltInStep<P> {
 
 /// Whether one of the reasons of a step says that a rule was broken.
 fn reports_mistake<P: Protocol>(out: &Effects<P>) -> bool {
-    out.all.iter().any(|effect| matches!(effect, Effect::Because(reason) if reason.broken.is_some()))
+    out.list.iter().any(|effect| matches!(effect, Effect::Because(reason) if reason.bug.is_some()))
 }
 
 fn sent_messages<P: Protocol>(out: &Effects<P>) -> Vec<SentMessage> {
-    sent_by(out).map(|(to, message)| SentMessage { to, kind: message.kind().trace }).collect()
+    sent_by(out).map(|(to, message)| SentMessage { to, kind: message.kind().trace_name }).collect()
 }

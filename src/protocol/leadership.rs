@@ -5,9 +5,9 @@ use crate::model::{MessageKind, Rule};
 /// How a protocol's leaders come into office, and show that they hold it.
 pub(super) struct Leadership {
     /// The messages that only a leader sends, and after which a follower waits for a whole timeout again.
-    pub signs: &'static [&'static MessageKind],
+    pub leader_messages: &'static [&'static MessageKind],
     /// The rules by which a node acts when it has heard from no leader, or its ballot has failed.
-    pub timeouts: &'static [&'static Rule],
+    pub timeout_rules: &'static [&'static Rule],
     /// The rule by which a node becomes leader.
-    pub victory: &'static Rule,
+    pub become_leader_rule: &'static Rule,
 }

@@ -1,7 +1,7 @@
 //! The view of a node that the layers above the protocols see.
 
 use super::Protocol;
-use crate::model::{Activity, NodeFacts, NodeId, Status, Timer};
+use crate::model::{Activity, NodeFacts, NodeId, RoleStatus, Timer};
 use std::sync::Arc;
 
 /// The visible state of a node. Each timer comes with the time at which it fires.
@@ -11,7 +11,10 @@ pub fn facts<P: Protocol>(
     timers: Vec<(&'static Timer, u64)>,
     node: Arc<P>,
 ) -> NodeFacts {
-    let status =
-        if up { node.status() } else { Status { doing: Activity::Down, word: "role.down", epoch: 0 } };
-    NodeFacts { id, up, paused: false, timers, status, epoch: node.epoch(), profile: P::PROFILE, kept: node }
+    let status = if up {
+        node.status()
+    } else {
+        RoleStatus { activity: Activity::Down, role_key: "role.down", epoch: 0 }
+    };
+    NodeFacts { id, up, paused: false, timers, status, epoch: node.epoch(), profile: P::PROFILE, state: node }
 }

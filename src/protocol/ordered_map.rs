@@ -49,7 +49,7 @@ impl<V: Clone + PartialEq> OrderedMap<V> {
     /// The entries that `old` lacks or has with another value, in order. After one update, this is as fast as a lookup.
     pub fn changes_since(&self, old: &Self) -> Vec<&(u64, V)> {
         let mut changes = Vec::new();
-        self.0.each_change(&old.0, |entry| changes.push(entry));
+        self.0.for_each_changed(&old.0, |entry| changes.push(entry));
         changes
     }
 

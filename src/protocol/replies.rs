@@ -5,7 +5,7 @@
 
 use super::news::is_rejection;
 use crate::model::NodeSet;
-use crate::model::overview::{Round, RoundStatus, Source, Tally, Wanted};
+use crate::model::overview::{AwaitedReply, OverviewInput, Tally, TrackedRound, WaitingFor};
 
 /// The replies that a round has had, whether or not they have reached its owner.
 #[derive(Default)]
@@ -15,65 +15,73 @@ struct Replies {
     refused: NodeSet,
 }
 
-impl Round {
+impl TrackedRound {
     /// Says which replies the round's node has counted toward the end of a phase.
     #[must_use]
-    pub(crate) fn collecting(self, phase: usize, tally: Tally, source: &Source<'_>) -> Round {
-        self.collecting_with(NodeSet::default(), phase, tally, source)
+    pub(crate) fn with_tally(self, phase: usize, tally: Tally, source: &OverviewInput<'_>) -> TrackedRound {
+        self.with_tally_and_agreed(NodeSet::default(), phase, tally, source)
     }
 
     /// The same if some voters are known to have `agreed`. Refusing a resent request does not undo that.
     #[must_use]
-    pub(crate) fn collecting_with(
+    pub(crate) fn with_tally_and_agreed(
         mut self,
         agreed: NodeSet,
         phase: usize,
         mut tally: Tally,
-        source: &Source<'_>,
-    ) -> Round {
+        source: &OverviewInput<'_>,
+    ) -> TrackedRound {
         let facts = source.facts;
         let replies = Replies::to(&tally, source);
         let possible = tally.voters.all().without(replies.refused.without(agreed));
-        let asks_once = matches!(tally.wanted, Wanted::PreVotes | Wanted::Promises);
+        let asks_once = matches!(tally.awaited, AwaitedReply::PreVotes | AwaitedReply::Promises);
         let has_lost_too_many = asks_once && !tally.can_finish_without_resending(agreed, facts);
-        tally.is_beaten |= facts.rules_hold() && (has_lost_too_many || !tally.voters.is_quorum(possible));
+        tally.cannot_succeed |=
+            facts.assumptions_hold() && (has_lost_too_many || !tally.voters.is_quorum(possible));
 
         if !replies.answered.is_empty() {
-            self.current = self.current.max(phase);
+            self.current_phase = self.current_phase.max(phase);
         }
-        if let Some(key) = count_key(tally.wanted).filter(|_| self.current == phase) {
-            self.count = Some(tally.progress(key, facts));
+        if let Some(key) = count_key(tally.awaited).filter(|_| self.current_phase == phase) {
+            self.quorum_progress = Some(tally.progress_with_in_flight(key, facts));
         }
-        Round { slots: Some(tally.slots(phase, &[])), status: Some(RoundStatus::Collecting(tally)), ..self }
+        TrackedRound {
+            reply_boxes: Some(tally.reply_boxes(phase, &[])),
+            waiting_for: Some(WaitingFor::Replies(tally)),
+            ..self
+        }
     }
 }
 
 /// The catalog key of the count. A proposal counts the acceptors that have really accepted it instead.
-fn count_key(wanted: Wanted) -> Option<&'static str> {
+fn count_key(wanted: AwaitedReply) -> Option<&'static str> {
     match wanted {
-        Wanted::PreVotes => Some("tracker.count-pre-votes"),
-        Wanted::Votes => Some("tracker.count-votes"),
-        Wanted::Copies => Some("tracker.count-copies"),
-        Wanted::Promises => Some("tracker.count-promises"),
-        Wanted::Acks => Some("tracker.count-acks"),
-        Wanted::YesVotes => Some("tracker.count-yes"),
-        Wanted::Acceptances | Wanted::Confirmations => None,
+        AwaitedReply::PreVotes => Some("tracker.count-pre-votes"),
+        AwaitedReply::Votes => Some("tracker.count-votes"),
+        AwaitedReply::Copies => Some("tracker.count-copies"),
+        AwaitedReply::Promises => Some("tracker.count-promises"),
+        AwaitedReply::Acks => Some("tracker.count-acks"),
+        AwaitedReply::YesVotes => Some("tracker.count-yes"),
+        AwaitedReply::Acceptances | AwaitedReply::ReadConfirmations => None,
     }
 }
 
 impl Replies {
-    fn to(tally: &Tally, source: &Source<'_>) -> Replies {
+    fn to(tally: &Tally, source: &OverviewInput<'_>) -> Replies {
         let mut replies = Replies::default();
         // A leader asks again after a refusal, within the same round.
-        if matches!(tally.wanted, Wanted::Copies | Wanted::Confirmations | Wanted::Acks) {
+        if matches!(
+            tally.awaited,
+            AwaitedReply::Copies | AwaitedReply::ReadConfirmations | AwaitedReply::Acks
+        ) {
             return replies;
         }
 
         // The search goes back only to each voter's last request.
-        let exchange = &tally.exchange;
-        let others = tally.voters.all().without(tally.own_vote().into_iter().collect());
+        let exchange = &tally.messages;
+        let others = tally.voters.all().without(tally.self_counted_owner().into_iter().collect());
         let mut remaining = others;
-        for message in source.sent.iter().rev().map(|message| &**message) {
+        for message in source.recent_messages.iter().rev().map(|message| &**message) {
             let voter = message.from();
             if remaining.is_empty() {
                 break;
@@ -91,11 +99,11 @@ impl Replies {
         }
 
         // The state also tells of agreements whose messages are unknown. A duplicated request may get both answers.
-        let agreed = tally.counted.or(tally.in_flight(source.facts));
+        let agreed = tally.counted.union(tally.voters_in_flight(source.facts));
         let in_flight = source.facts.messages.iter().map(|flight| flight.message());
         let asked = in_flight.filter(|it| exchange.is_request(*it, it.to())).map(|request| request.to());
         Replies {
-            answered: replies.answered.or(agreed.among(others)),
+            answered: replies.answered.union(agreed.intersection(others)),
             refused: replies.refused.without(agreed).without(asked.collect()),
         }
     }

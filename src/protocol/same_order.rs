@@ -3,11 +3,11 @@
 //! A crash erases what a node has executed, and a lost disk even erases its log, but clients have already seen the
 //! results. So the check covers everything that was ever executed, not only what the nodes hold now.
 //!
-//! A [`Witness`] holds the named values that the text of a violation quotes: here the two nodes, the index (`place`),
+//! A [`ViolationValues`] holds the named values that the text of a violation quotes: here the two nodes, the index (`place`),
 //! and their commands (`one` and `two`).
 
 use crate::model::safety::sorted;
-use crate::model::{Datum, Digest, NodeId, NodeSet, Record, SharedMap, Witness};
+use crate::model::{Datum, NodeId, NodeSet, RenamingHasher, SafetyRecord, SharedMap, ViolationValues};
 use std::fmt::Debug;
 use std::hash::Hash;
 
@@ -44,7 +44,7 @@ impl<V: Clone + Ord + Hash + Into<Datum>> Executed<V> {
     }
 
     /// Returns a witness if another node has executed a different command at this index.
-    pub(super) fn conflict(&self, index: u64, command: &V, node: NodeId) -> Option<Witness> {
+    pub(super) fn conflict(&self, index: u64, command: &V, node: NodeId) -> Option<ViolationValues> {
         for (other_command, executors) in self.0.get(index)? {
             if other_command != command
                 && let Some(other) = executors.iter().find(|executor| *executor != node)
@@ -62,8 +62,8 @@ impl<V: Clone + Ord + Hash + Into<Datum>> Executed<V> {
     }
 }
 
-impl<V: Clone + Ord + Hash + Debug + Send + Sync + 'static> Record for Executed<V> {
-    fn digest(&self, hasher: &mut Digest) {
+impl<V: Clone + Ord + Hash + Debug + Send + Sync + 'static> SafetyRecord for Executed<V> {
+    fn digest(&self, hasher: &mut RenamingHasher) {
         self.0.hash_into(hasher, |commands| Some(sorted(commands)));
     }
 }

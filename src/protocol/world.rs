@@ -8,18 +8,18 @@ pub struct World {
     /// The cluster's size and options.
     pub config: Config,
     /// The injected bugs that are enabled.
-    pub broken: BugSet,
+    pub injected_bugs: BugSet,
     /// Nodes that are up. Only injected bugs may read this: a real node cannot know.
     pub live: NodeSet,
     /// The node's clock, in virtual milliseconds, for protocols that trust one.
     pub now: u64,
     /// Whether the run has begun: a node that starts now has crashed before.
-    pub begun: bool,
+    pub has_run_begun: bool,
 }
 
 impl World {
     /// Whether an injected bug is enabled.
-    pub fn breaks(&self, bug: &InjectedBug) -> bool {
-        self.broken.has(bug)
+    pub fn has_bug(&self, bug: &InjectedBug) -> bool {
+        self.injected_bugs.contains(bug)
     }
 }

@@ -81,7 +81,7 @@ impl ChangedCheck {
 
     /// Whether an injected bug has removed or replaced the check of this rule. A secret one may have changed any.
     pub fn includes(check: &Rule, facts: &Facts) -> bool {
-        facts.config.secret || changing_bug(check, &[check], facts).is_some()
+        facts.config.hides_bugs || changing_bug(check, &[check], facts).is_some()
     }
 
     /// The name of the bug.
@@ -108,7 +108,7 @@ fn miscounted_sender(
         if step.sent.iter().any(|message| [&VOTE, &PREPARE].contains(&message.kind())) {
             return None;
         }
-        if step.reasons.iter().any(|reason| reason.broken == Some(bug)) {
+        if step.reasons.iter().any(|reason| reason.bug == Some(bug)) {
             return Some(step.message()?.from());
         }
     }
@@ -121,7 +121,7 @@ fn cited_by(rule: &Rule, citations: &Citations) -> &'static [&'static Rule] {
 
 /// An injected bug that removes or replaces the line of one of these checks, in a handler that applies the rule.
 fn changing_bug(rule: &Rule, checks: &[&Rule], facts: &Facts) -> Option<&'static InjectedBug> {
-    if facts.broken.is_empty() {
+    if facts.injected_bugs.is_empty() {
         return None;
     }
 
@@ -132,7 +132,7 @@ fn changing_bug(rule: &Rule, checks: &[&Rule], facts: &Facts) -> Option<&'static
             continue;
         }
         // A timer bug replaces a line, but keeps its check.
-        for bug in facts.broken.iter().filter(|bug| !bug.is_timer_bug()) {
+        for bug in facts.injected_bugs.iter().filter(|bug| !bug.is_timer_bug()) {
             if line.change(bug.name).is_some_and(|change| change.removes) {
                 return Some(bug);
             }

@@ -7,7 +7,7 @@
 //! pseudocode names the rules that it stands for.
 
 use super::{Handler, Line, LineId, Pseudocode, is_set};
-use crate::model::rule::EXPECTED;
+use crate::model::rule::EXPECTED_RULE_TEXT;
 use crate::model::{AdminCommand, AnyEnvelope, Config, Datum, Event, Profile, Reason};
 use crate::protocol::news::is_rejection;
 use crate::sim::Step;
@@ -55,11 +55,11 @@ impl Pseudocode {
         let mut trace = StepTrace { handler: self.handler_of(step), ..StepTrace::default() };
         for reason in &step.reasons {
             // An expected rule is one that an external node did not follow.
-            let is_only_expected = reason.says == EXPECTED;
-            if is_only_expected || reason.is_secret() {
+            let is_only_expected = reason.text_name == EXPECTED_RULE_TEXT;
+            if is_only_expected || reason.is_redacted() {
                 continue;
             }
-            match reason.broken {
+            match reason.bug {
                 None => self.trace_rule(&mut trace, reason, step),
                 Some(bug) if profile.bug(bug.name).is_some() => self.trace_bug(&mut trace, bug.name, reason),
                 // The mistake of a recorded or external node is not one of the bugs that the pseudocode lists.
@@ -103,15 +103,15 @@ impl Pseudocode {
     /// The index of the handler for the event of a step.
     fn handler_of(&self, step: &Step) -> Option<usize> {
         match &step.event {
-            Event::Deliver(_) => self.handler_on(&format!("receive {}", step.message()?.kind().line)),
-            Event::Fire(_, timer, _) => self.handler_on(&format!("fire {}", timer.name)),
+            Event::Deliver(_) => self.handler_on(&format!("receive {}", step.message()?.kind().script_name)),
+            Event::Timeout(_, timer, _) => self.handler_on(&format!("fire {}", timer.name)),
             Event::Request(..) => self.handler_on("request"),
             Event::Read(..) => self.handler_on("read"),
-            Event::Again(..) => self.handler_of_retry(step),
+            Event::Retry(..) => self.handler_of_retry(step),
             Event::Restart(_) => self.handler_on("restart"),
-            Event::Order(_, AdminCommand::Compact) => self.handler_on("compact"),
-            Event::Order(_, AdminCommand::Transfer(_)) => self.handler_on("transfer"),
-            Event::Order(_, AdminCommand::Force(_)) => self.handler_on("force"),
+            Event::Admin(_, AdminCommand::Compact) => self.handler_on("compact"),
+            Event::Admin(_, AdminCommand::TransferLeadership(_)) => self.handler_on("transfer"),
+            Event::Admin(_, AdminCommand::ForceMembers(_)) => self.handler_on("force"),
             _ => None,
         }
     }
@@ -151,7 +151,7 @@ impl Pseudocode {
                 && line.sends.is_empty()
                 && line.granted.is_none_or(|granted| granted == is_granted)
             {
-                trace.marks.push(Mark { line: (index, number), values: reason.values.clone() });
+                trace.marks.push(Mark { line: (index, number), values: reason.arguments.clone() });
             }
         }
     }
@@ -196,8 +196,8 @@ impl Handler {
 /// The values with which a step has followed the rules of a line.
 fn rule_values(line: &Line, step: &Step) -> Vec<(&'static str, Datum)> {
     let followed =
-        step.reasons.iter().filter(|reason| reason.broken.is_none() && line.has_rule(reason.rule.name));
-    followed.flat_map(|reason| reason.values.clone()).collect()
+        step.reasons.iter().filter(|reason| reason.bug.is_none() && line.has_rule(reason.rule.name));
+    followed.flat_map(|reason| reason.arguments.clone()).collect()
 }
 
 /// The first message of a step that is the one that a line sends.
@@ -214,8 +214,8 @@ fn sent_by<'a>(line: &Line, step: &'a Step) -> Option<&'a dyn AnyEnvelope> {
 /// Whether a message is the one that a line sends.
 fn sends(line: &Line, message: &dyn AnyEnvelope) -> bool {
     let kind = message.kind();
-    let script_name = kind.line;
-    let outcome_field = kind.tells;
+    let script_name = kind.script_name;
+    let outcome_field = kind.outcome_field;
 
     match line.sends.strip_suffix(ONLY_IF_POSITIVE) {
         Some(name) => {

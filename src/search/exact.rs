@@ -17,7 +17,7 @@
 //! `fate` applies the verdicts to the requests of clients. `occurrence` asks about the past instead: whether any run
 //! leads to a given state. For Raft, `raft_plan` plans such a run and `raft_script` writes it.
 
-use crate::model::{Ballot, Command, Datum, Event, Facts, Lapse, NodeId, NodeSet};
+use crate::model::{Ballot, BrokenAssumption, Command, Datum, Event, Facts, NodeId, NodeSet};
 use crate::protocol::multi_paxos::MultiPaxos;
 use crate::protocol::{paxos::Paxos, raft::Raft};
 use crate::sim::Simulation;
@@ -62,7 +62,7 @@ fn ballot_in(field: Option<Datum>) -> Option<Ballot> {
 /// What can become of one entry or value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Finding {
+pub enum ItemVerdict {
     /// An entry in some Raft log.
     Entry(logs::EntryVerdict),
     /// A value in Paxos, or in one slot of Multi-Paxos.
@@ -78,7 +78,7 @@ pub struct ValueVerdict {
     /// The value, or `None` for any command that has no verdict of its own.
     pub value: Option<Value>,
     /// What can become of it.
-    pub verdict: acceptors::Verdict,
+    pub verdict: acceptors::ValueStatus,
     pub(crate) grounds: Grounds,
 }
 
@@ -108,13 +108,13 @@ pub struct ExactOutlook {
     /// The state.
     pub from: Arc<dyn Simulation>,
     /// The verdicts, in the order of the log.
-    pub findings: Vec<Finding>,
+    pub findings: Vec<ItemVerdict>,
 }
 
 /// Why a state has no exact outlook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Inexact {
+pub enum NoExactOutlook {
     /// The protocol is not Raft, Paxos or Multi-Paxos.
     Protocol,
     /// A bug is or was injected, or the nodes are another implementation.
@@ -140,24 +140,24 @@ impl ExactOutlook {
     pub fn of<'a>(
         sim: &dyn Simulation,
         past: impl IntoIterator<Item = &'a Event>,
-    ) -> Result<ExactOutlook, Inexact> {
+    ) -> Result<ExactOutlook, NoExactOutlook> {
         let facts = sim.facts();
         let is_raft = runs_protocol::<Raft>(&facts);
         let is_paxos = runs_protocol::<Paxos>(&facts) || runs_protocol::<MultiPaxos>(&facts);
         if !is_raft && !is_paxos {
-            return Err(Inexact::Protocol);
+            return Err(NoExactOutlook::Protocol);
         }
-        match facts.lapse().or_else(|| past.into_iter().find_map(Lapse::of)) {
-            Some(Lapse::OtherRules) => return Err(Inexact::Bugs),
-            Some(Lapse::LostDisk) => return Err(Inexact::LostDisk),
-            Some(Lapse::ForcedMembers) => return Err(Inexact::Members),
+        match facts.broken_assumption().or_else(|| past.into_iter().find_map(BrokenAssumption::of)) {
+            Some(BrokenAssumption::NonstandardNodes) => return Err(NoExactOutlook::Bugs),
+            Some(BrokenAssumption::LostDisk) => return Err(NoExactOutlook::LostDisk),
+            Some(BrokenAssumption::ForcedMembers) => return Err(NoExactOutlook::Members),
             None => {}
         }
 
         let findings = if is_raft {
-            raft::verdicts(&facts)?.into_iter().map(Finding::Entry).collect()
+            raft::verdicts(&facts)?.into_iter().map(ItemVerdict::Entry).collect()
         } else {
-            paxos::verdicts(sim, &facts)?.into_iter().map(Finding::Value).collect()
+            paxos::verdicts(sim, &facts)?.into_iter().map(ItemVerdict::Value).collect()
         };
         Ok(ExactOutlook { from: sim.fork().into(), findings })
     }
@@ -166,27 +166,27 @@ impl ExactOutlook {
     pub(crate) fn has_unsafe_commit(&self) -> bool {
         let facts = self.from.facts();
         self.findings.iter().any(|finding| match finding {
-            Finding::Entry(entry) => raft::unsafe_commit(&facts, std::slice::from_ref(entry)).is_some(),
-            Finding::Value(_) => false,
+            ItemVerdict::Entry(entry) => raft::unsafe_commit(&facts, std::slice::from_ref(entry)).is_some(),
+            ItemVerdict::Value(_) => false,
         })
     }
 
     /// A run that removes an entry from every log, or that chooses a possible value. It has been tried on a copy of the
     /// cluster. Losing an entry may need `batch=1`, so that a leader can stop after any prefix of its log.
-    pub fn run(&self, finding: &Finding) -> Option<Vec<Event>> {
+    pub fn run(&self, finding: &ItemVerdict) -> Option<Vec<Event>> {
         match finding {
-            Finding::Entry(entry) => raft_run::lose(&*self.from, entry),
-            Finding::Value(value) => paxos::run_choosing(&*self.from, value),
+            ItemVerdict::Entry(entry) => raft_run::lose(&*self.from, entry),
+            ItemVerdict::Value(value) => paxos::run_choosing(&*self.from, value),
         }
     }
 }
 
-impl Finding {
+impl ItemVerdict {
     /// Whether there is a run to play: the entry is not safe, or the value is possible.
     pub fn has_run(&self) -> bool {
         match self {
-            Finding::Entry(entry) => entry.verdict != logs::Verdict::Safe,
-            Finding::Value(value) => value.verdict == acceptors::Verdict::Possible,
+            ItemVerdict::Entry(entry) => entry.verdict != logs::EntryStatus::Safe,
+            ItemVerdict::Value(value) => value.verdict == acceptors::ValueStatus::Possible,
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Names what a search leaves out, so that "no run found" is not read as more than it is.
 
-use super::{Bounds, Grain};
+use super::{Bounds, Granularity};
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::{Config, Profile};
@@ -10,7 +10,7 @@ fn untried_kinds(bounds: &Bounds, profile: &Profile, config: &Config) -> Vec<&'s
     let has_heartbeats = profile.has_heartbeats(config);
     // The limits on lost and late messages apply only if a request and its reply are one step. If each message is a step,
     // any of them may arrive late or never.
-    let in_exchanges = bounds.grain == Grain::Exchange;
+    let in_exchanges = bounds.granularity == Granularity::RequestAndReply;
 
     // Each row is the catalog key for a kind of event, and whether that kind is untried.
     let kinds = [
@@ -20,8 +20,8 @@ fn untried_kinds(bounds: &Bounds, profile: &Profile, config: &Config) -> Vec<&'s
         ("search.without-crashes", bounds.crashes == Some(0)),
         ("search.without-drops", bounds.drops == Some(0) && in_exchanges),
         ("search.without-duplicates", bounds.duplicates == Some(0)),
-        ("search.without-late", bounds.late == Some(0) && in_exchanges),
-        ("search.without-reads", bounds.read.is_none() && !profile.reads.is_empty()),
+        ("search.without-late", bounds.late_messages == Some(0) && in_exchanges),
+        ("search.without-reads", bounds.read_mode.is_none() && !profile.read_modes.is_empty()),
         // No bound allows these.
         ("search.without-snapshots", has_node_fact(profile, "snapshot")),
         ("search.without-members", has_node_fact(profile, "members")),
@@ -30,7 +30,7 @@ fn untried_kinds(bounds: &Bounds, profile: &Profile, config: &Config) -> Vec<&'s
 }
 
 fn has_node_fact(profile: &Profile, name: &str) -> bool {
-    profile.node_facts().any(|field| field.name == name)
+    profile.fact_fields().any(|field| field.name == name)
 }
 
 /// Appends the list of what was not tried to the description of a search.

@@ -5,7 +5,7 @@
 //! In a lesson file and in a script that names its format, it stays a partition.
 
 use super::Session;
-use crate::model::{Event, Facts, Groups, Link, NodeId, NodeSet};
+use crate::model::{Event, Facts, Link, NodeId, NodeSet, PartitionGroups};
 use crate::sim::parse::typed_verb;
 use crate::sim::script::ScriptCommand;
 
@@ -15,9 +15,10 @@ pub(crate) fn is_isolate(line: &str) -> bool {
 }
 
 /// Whether a partition would heal a link that is cut now.
-pub(crate) fn heals_a_cut(Groups(groups): &Groups, facts: &Facts) -> bool {
-    let is_cut_within =
-        |group: &NodeSet| group.iter().any(|node| !facts.cuts[node.index()].among(*group).is_empty());
+pub(crate) fn heals_a_cut(PartitionGroups(groups): &PartitionGroups, facts: &Facts) -> bool {
+    let is_cut_within = |group: &NodeSet| {
+        group.iter().any(|node| !facts.cut_links[node.index()].intersection(*group).is_empty())
+    };
     groups.iter().any(is_cut_within)
 }
 
@@ -26,26 +27,27 @@ pub(crate) fn isolation(nodes: NodeSet, facts: &Facts) -> ScriptCommand {
     let all = NodeSet::full(facts.config.nodes);
     let others = all.without(nodes);
     let side = |node| if nodes.contains(node) { nodes } else { others };
-    let reached = |node: NodeId| side(node).without(facts.cuts[node.index()]);
+    let reached = |node: NodeId| side(node).without(facts.cut_links[node.index()]);
 
     // One partition is shorter than a cut for each link. It replaces all cuts, so it must list all groups.
     let forms_groups = all.iter().all(|node| reached(node).iter().all(|peer| reached(peer) == reached(node)));
     if forms_groups {
         let first_nodes = all.iter().filter(|node| reached(*node).iter().next() == Some(*node));
-        return Event::Partition(Groups(first_nodes.map(reached).collect())).into();
+        return Event::Partition(PartitionGroups(first_nodes.map(reached).collect())).into();
     }
 
-    let links = nodes.iter().flat_map(|from| others.iter().map(move |to| Link { from, to, both: true }));
+    let links =
+        nodes.iter().flat_map(|from| others.iter().map(move |to| Link { from, to, is_two_way: true }));
     let mut links: Vec<Link> =
         links.filter(|link| !link.directions().all(|(from, to)| facts.is_cut(from, to))).collect();
 
     // Without an event, a journal would record the command as it was typed. Cutting a link again changes nothing.
     if links.is_empty() {
         let mut all_links =
-            all.iter().flat_map(|from| all.iter().map(move |to| Link { from, to, both: false }));
+            all.iter().flat_map(|from| all.iter().map(move |to| Link { from, to, is_two_way: false }));
         links.extend(all_links.find(|link| facts.is_cut(link.from, link.to)));
     }
-    ScriptCommand::Each(links.into_iter().map(Event::Cut).collect())
+    ScriptCommand::AtEachNode(links.into_iter().map(Event::Cut).collect())
 }
 
 impl Session {

@@ -3,7 +3,7 @@
 //! A leader takes a change as a client request that lists all new members. The commands name only what changes, so the
 //! session works out that list from the leader's current configuration.
 
-use super::{Listener, Session, Stop};
+use super::{CommandError, Listener, Session};
 use crate::catalog::Setup;
 use crate::model::text::join;
 use crate::model::{Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeSet, UiText};
@@ -19,13 +19,13 @@ impl Session {
 
         let facts = self.facts();
         let members = best_informed(&facts).and_then(|node| node_set(node, MEMBERS));
-        Ok(members.unwrap_or_else(|| facts.config.all().collect()))
+        Ok(members.unwrap_or_else(|| facts.config.node_ids().collect()))
     }
 
     /// Fails if the protocol has no membership changes.
     pub(super) fn check_supports_membership(&self) -> Result<(), UiText> {
         let profile = self.setup.profile();
-        if !profile.node_facts().any(|field| field.name == MEMBERS) {
+        if !profile.fact_fields().any(|field| field.name == MEMBERS) {
             return Err(UiText::plain("refusal.no-members").with("protocol", profile.name));
         }
         Ok(())
@@ -36,15 +36,15 @@ impl Session {
         &mut self,
         change: &MemberChange,
         listener: Listener<'_>,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), CommandError> {
         let request = self.membership_request(change)?;
-        if let MemberChange::Learner(node) = *change
+        if let MemberChange::MakeLearner(node) = *change
             && node.number() > self.setup.config.nodes
         {
             self.add_node(node)?;
         }
 
-        self.act(&request, listener)?;
+        self.apply(&request, listener)?;
         Ok(())
     }
 
@@ -61,7 +61,7 @@ impl Session {
     }
 
     /// Replays the whole run with an additional node, which is not a member yet.
-    pub(super) fn add_node(&mut self, node: NodeId) -> Result<(), Stop> {
+    pub(super) fn add_node(&mut self, node: NodeId) -> Result<(), CommandError> {
         self.check_can_add(node)?;
 
         let mut replay = Session::new(self.setup_with_another_node()?)?;
@@ -99,7 +99,7 @@ impl Session {
         let mut setup = self.setup.clone();
 
         // The current members become the initial ones, unless that option is already set.
-        let option = setup.profile().choices.iter().find(|option| option.name == MEMBERS);
+        let option = setup.profile().options.iter().find(|option| option.name == MEMBERS);
         if option.is_some_and(|option| option.get(&setup.config) == "off") {
             setup.set("option", &format!("{MEMBERS}={}", setup.config.nodes))?;
         }
@@ -123,12 +123,12 @@ struct Configuration {
 impl Configuration {
     /// The configuration that a leader's next change starts from. During a change, that is the one it leads to.
     fn of(leader: &NodeFacts, facts: &Facts) -> Configuration {
-        if let Some(joint) = leader.joint() {
+        if let Some(joint) = leader.joint_configuration() {
             return Configuration { members: joint.new, learners: joint.learners };
         }
 
         Configuration {
-            members: node_set(leader, MEMBERS).unwrap_or_else(|| facts.config.all().collect()),
+            members: node_set(leader, MEMBERS).unwrap_or_else(|| facts.config.node_ids().collect()),
             learners: node_set(leader, "learners").unwrap_or_default(),
         }
     }
@@ -136,14 +136,14 @@ impl Configuration {
     /// The configuration after a change, as a request lists it: `n1,n2,n3:learner`.
     fn list_after(mut self, change: &MemberChange) -> Result<String, UiText> {
         match *change {
-            MemberChange::List(ref list) => return Ok(list.to_string()),
+            MemberChange::SetAll(ref list) => return Ok(list.to_string()),
             MemberChange::Remove(node) if !self.members.contains(node) && !self.learners.contains(node) => {
                 return Err(self.refusal("refusal.no-member", node));
             }
-            MemberChange::Promote(node) | MemberChange::Learner(node) if self.members.contains(node) => {
+            MemberChange::Promote(node) | MemberChange::MakeLearner(node) if self.members.contains(node) => {
                 return Err(self.refusal("refusal.member", node));
             }
-            MemberChange::Learner(node) => {
+            MemberChange::MakeLearner(node) => {
                 self.learners.insert(node);
             }
             MemberChange::Promote(node) => {

@@ -7,32 +7,33 @@ use super::Session;
 use super::show::view_named;
 use crate::catalog;
 use crate::expr::CompiledExpr;
-use crate::model::text::number;
+use crate::model::text::parse_number;
 use crate::model::{Diagnostic, ErrorKind};
-use crate::sim::parse::stored_verb;
+use crate::sim::parse::canonical_verb;
 
 impl Session {
     /// Replaces the hint of an error with the command that takes the line's words, if there is one.
     pub(super) fn improve_hint(&self, line: &str, mut error: Diagnostic) -> Diagnostic {
         if error.kind() == ErrorKind::UnknownNode && self.setup.config.has_separate_roles() {
             // In an exercise, P1 is the first proposer.
-            let word = error.message().value("word").to_string();
-            if let Some(position) = word.strip_prefix(['p', 'P']).and_then(number) {
+            let word = error.message().argument("word").to_string();
+            if let Some(position) = word.strip_prefix(['p', 'P']).and_then(parse_number) {
                 let mut proposers = (1..).zip(self.setup.config.proposers().iter());
-                error.nearest = proposers.find(|(nth, _)| *nth == position).map(|(_, node)| node.to_string());
+                error.suggestion =
+                    proposers.find(|(nth, _)| *nth == position).map(|(_, node)| node.to_string());
             }
         }
         if error.kind() != ErrorKind::UnknownVerb {
-            return catalog::name_owner(error);
+            return catalog::suggest_owning_protocol(error);
         }
 
         let typed = line.trim().trim_start_matches(':').trim();
         if let Some(guess) = self.guess_command(typed)
             && self.parse(&guess).is_ok()
         {
-            error.nearest = Some(guess);
+            error.suggestion = Some(guess);
             // With a definite hint, the list of all commands and their syntax would only distract.
-            error.what.values.retain(|(name, _)| !["all", "syntax"].contains(name));
+            error.message.arguments.retain(|(name, _)| !["all", "syntax"].contains(name));
         }
         error
     }
@@ -54,11 +55,11 @@ impl Session {
 
         // A protocol, a setting, an option or a bug.
         let key = first.split_once('=').map(|(key, _)| key);
-        let is_setting = key.is_some_and(|key| catalog::KEYS.contains(&key));
+        let is_setting = key.is_some_and(|key| catalog::CLUSTER_KEYS.contains(&key));
         if catalog::protocol(first).is_ok() || is_setting {
             return Some(format!("cluster {line}"));
         }
-        if profile.choices.iter().any(|option| key == Some(option.name)) {
+        if profile.options.iter().any(|option| key == Some(option.name)) {
             return Some(format!("cluster option={line}"));
         }
         if profile.bug(line).is_some() {
@@ -68,7 +69,7 @@ impl Session {
         // The node before the verb, as in `n1 crash`.
         if let [node, verb, rest @ ..] = &words[..]
             && begins_with_node
-            && stored_verb(verb).is_some()
+            && canonical_verb(verb).is_some()
         {
             let reordered = [&[*verb, *node], rest].concat();
             return Some(reordered.join(" "));

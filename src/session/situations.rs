@@ -13,7 +13,7 @@ pub struct Situation {
     /// The name of its script in `assets/situations`.
     pub name: &'static str,
     /// Whether the labs of the other protocols offer it too.
-    pub is_classic: bool,
+    pub is_offered_in_all_labs: bool,
     pub(crate) script: &'static str,
 }
 
@@ -22,7 +22,7 @@ macro_rules! situation {
     ($name:literal, is_classic: $is_classic:literal) => {
         Situation {
             name: $name,
-            is_classic: $is_classic,
+            is_offered_in_all_labs: $is_classic,
             script: include_str!(concat!("../../assets/situations/", $name, ".synod")),
         }
     };
@@ -61,9 +61,10 @@ pub(crate) fn all() -> impl Iterator<Item = &'static Situation> {
 }
 
 /// The situations that a protocol's lab offers: its own, and then the classic ones of other protocols.
-pub(crate) fn offered(protocol: &str) -> impl Iterator<Item = &'static Situation> {
+pub(crate) fn offered_in(protocol: &str) -> impl Iterator<Item = &'static Situation> {
     let own = all().filter(move |situation| situation.protocol() == protocol);
-    let classics = all().filter(move |situation| situation.is_classic && situation.protocol() != protocol);
+    let classics =
+        all().filter(move |situation| situation.is_offered_in_all_labs && situation.protocol() != protocol);
     own.chain(classics)
 }
 
@@ -82,7 +83,7 @@ impl Situation {
     }
 
     /// The commands before the learner joins, and those after it, without the `expect` commands.
-    pub(crate) fn parts(&self) -> [impl Iterator<Item = &'static str>; 2] {
+    pub(crate) fn commands_before_and_after_joining(&self) -> [impl Iterator<Item = &'static str>; 2] {
         let (before, after) = self.script.split_once(JOIN).unwrap_or((self.script, ""));
         [before, after].map(|part| part.lines().filter(|line| !line.starts_with("expect ")))
     }

@@ -3,37 +3,37 @@
 use super::{Session, clients};
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, UiText};
-use crate::what_if::{Failure, Finding, Obstacle, Report, Verdict};
+use crate::what_if::{FailingRun, Failure, SearchResult, StuckReason, WhatIfReport};
 
 impl Session {
     /// A session that has played a failing run to its end.
-    pub(crate) fn of_finding(finding: &Finding) -> Result<Session, Diagnostic> {
+    pub(crate) fn of_failing_run(finding: &FailingRun) -> Result<Session, Diagnostic> {
         let mut session = Session::new(finding.setup.clone())?;
         for event in &finding.events {
-            session.act(event, &mut |_| {}).map_err(Diagnostic::new)?;
+            session.apply(event, &mut |_| {}).map_err(Diagnostic::new)?;
         }
         Ok(session)
     }
 }
 
 /// The verdict on safety, as in "violated: … (Leader Completeness)".
-pub(crate) fn safety(verdict: &Verdict, catalog: &MessageCatalog) -> String {
+pub(crate) fn safety_verdict(verdict: &SearchResult, catalog: &MessageCatalog) -> String {
     match &verdict.finding {
-        Some(finding) => failure(finding, catalog),
+        Some(finding) => describe_failure(finding, catalog),
         None if verdict.steps == 0 => catalog.get("what-if.unchecked").into(),
-        None => catalog.fill("what-if.no-violation", &counts(verdict)),
+        None => catalog.fill("what-if.no-violation", &count_arguments(verdict)),
     }
 }
 
 /// The verdict on progress, as in "stuck: …".
-pub(crate) fn progress(report: &Report, catalog: &MessageCatalog) -> String {
+pub(crate) fn progress_verdict(report: &WhatIfReport, catalog: &MessageCatalog) -> String {
     let verdict = &report.progress;
     if let Some(finding) = &verdict.finding {
-        return failure(finding, catalog);
+        return describe_failure(finding, catalog);
     }
     if verdict.runs > 0 {
         let key = if report.has_timer_bug { "what-if.ignores-clock" } else { "what-if.never-stuck" };
-        return catalog.fill(key, &counts(verdict));
+        return catalog.fill(key, &count_arguments(verdict));
     }
 
     let ended_without_trial = verdict.is_final && verdict.steps > 0;
@@ -42,7 +42,7 @@ pub(crate) fn progress(report: &Report, catalog: &MessageCatalog) -> String {
 }
 
 /// Describes what goes wrong in a failing run.
-pub(crate) fn failure(finding: &Finding, catalog: &MessageCatalog) -> String {
+pub(crate) fn describe_failure(finding: &FailingRun, catalog: &MessageCatalog) -> String {
     let text = match &finding.failure {
         Failure::Violation(harm) => describe_violation(finding, &harm.text, catalog),
         Failure::NotLinearizable(history) => describe_violation(finding, &clients::verdict(history), catalog),
@@ -61,27 +61,27 @@ pub(crate) fn failure(finding: &Finding, catalog: &MessageCatalog) -> String {
 }
 
 /// The evidence for a violation, and the name of the guarantee.
-fn describe_violation(finding: &Finding, evidence: &UiText, catalog: &MessageCatalog) -> String {
+fn describe_violation(finding: &FailingRun, evidence: &UiText, catalog: &MessageCatalog) -> String {
     let evidence = catalog.format(evidence);
     let guarantee = finding.failure.name().map(|name| catalog.format(&name));
     catalog.fill("what-if.violated", &[("what", evidence.into()), ("name", guarantee.into())])
 }
 
 /// Why a cluster makes no progress.
-fn describe_obstacle(obstacle: Obstacle) -> UiText {
+fn describe_obstacle(obstacle: StuckReason) -> UiText {
     match obstacle {
-        Obstacle::NoLeader => UiText::plain("what-if.no-leader"),
-        Obstacle::NoCommit(leader) => UiText::plain("what-if.no-commit").with("node", leader),
-        Obstacle::LeftBehind(nodes) => UiText::plain("what-if.left-behind").with("nodes", nodes),
-        Obstacle::JointForever(leader) => UiText::plain("what-if.joint-forever").with("node", leader),
-        Obstacle::NoDecision => UiText::plain("what-if.no-decision"),
-        Obstacle::InDoubt(nodes) => UiText::plain("what-if.in-doubt").with("nodes", nodes),
-        Obstacle::NeedlessAbort => UiText::plain("what-if.needless-abort"),
+        StuckReason::NoLeader => UiText::plain("what-if.no-leader"),
+        StuckReason::NoCommit(leader) => UiText::plain("what-if.no-commit").with("node", leader),
+        StuckReason::LeftBehind(nodes) => UiText::plain("what-if.left-behind").with("nodes", nodes),
+        StuckReason::JointForever(leader) => UiText::plain("what-if.joint-forever").with("node", leader),
+        StuckReason::NoDecision => UiText::plain("what-if.no-decision"),
+        StuckReason::InDoubt(nodes) => UiText::plain("what-if.in-doubt").with("nodes", nodes),
+        StuckReason::NeedlessAbort => UiText::plain("what-if.needless-abort"),
     }
 }
 
 /// The numbers of runs and steps, with thousands separators.
-pub(crate) fn counts(verdict: &Verdict) -> [(&'static str, Datum); 3] {
+pub(crate) fn count_arguments(verdict: &SearchResult) -> [(&'static str, Datum); 3] {
     [("count", verdict.runs.into()), ("runs", thousands(verdict.runs)), ("steps", thousands(verdict.steps))]
 }
 

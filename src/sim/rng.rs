@@ -16,14 +16,14 @@ impl Rng {
     }
 
     /// Returns the next number: a hash of the seed and of how many numbers have been drawn.
-    pub(crate) fn number(&mut self) -> u64 {
+    pub(crate) fn next_u64(&mut self) -> u64 {
         self.counter += 1;
         SipHasher13::new_with_keys(self.seed, self.counter).finish()
     }
 
     /// A number below `bound`, which must not be 0.
     pub(crate) fn below(&mut self, bound: usize) -> usize {
-        (self.number() % bound as u64) as usize
+        (self.next_u64() % bound as u64) as usize
     }
 
     /// A random item, or `None` if there are no items.
@@ -40,7 +40,7 @@ impl Rng {
     }
 
     /// An index, with a probability in proportion to its weight. Some weight must be positive.
-    pub(crate) fn weighted(&mut self, weights: &[usize]) -> usize {
+    pub(crate) fn weighted_index(&mut self, weights: &[usize]) -> usize {
         let mut remaining = self.below(weights.iter().sum());
         for (index, weight) in weights.iter().enumerate() {
             if remaining < *weight {

@@ -1,6 +1,6 @@
 //! Coroutines without a runtime.
 //!
-//! Long work is an `async` function that calls [`pause`] regularly. Each [`poll`] runs it to its next pause, so
+//! Long work is an `async` function that calls [`yield_now`] regularly. Each [`poll`] runs it to its next pause, so
 //! the caller can interleave several tasks, draw a frame in between, or give up.
 
 use std::future::poll_fn;
@@ -11,7 +11,7 @@ use std::task::{Context, Poll, Waker};
 pub(crate) type Task<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
 /// Returns to the caller of [`poll`] once.
-pub(crate) fn pause() -> impl Future<Output = ()> {
+pub(crate) fn yield_now() -> impl Future<Output = ()> {
     let mut has_paused = false;
     poll_fn(move |_| {
         if has_paused {
@@ -31,7 +31,7 @@ pub(crate) fn poll<T>(task: &mut (impl Future<Output = T> + Unpin)) -> Option<T>
 }
 
 /// Runs a task to its end on this thread.
-pub(crate) fn finish<T>(task: impl Future<Output = T>) -> T {
+pub(crate) fn block_on<T>(task: impl Future<Output = T>) -> T {
     let mut task = pin!(task);
     loop {
         if let Some(result) = poll(&mut task) {

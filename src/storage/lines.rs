@@ -96,7 +96,7 @@ mod tests {
                 [utf16(u16::to_le_bytes), utf16(u16::to_be_bytes), marked.clone().into(), text.into()]
             {
                 assert_eq!(lines(&bytes), expected);
-                assert_eq!(decode(&bytes).valid().unwrap(), expected.join("\n") + "\n");
+                assert_eq!(decode(&bytes).into_valid_text().unwrap(), expected.join("\n") + "\n");
             }
         }
     }

@@ -11,7 +11,7 @@
 
 use super::{DISTANCE_MS, DURATION_MS, Design, FIRST_REQUEST_MS, INTERVAL_MS, TIMEOUT_MS};
 use crate::history::MomentId;
-use crate::model::{Answer, Command, Datum, Event, NodeId, Store};
+use crate::model::{Command, Datum, Event, NodeId, RequestStatus, Store};
 use crate::session::Session;
 use std::collections::BTreeMap;
 
@@ -79,7 +79,7 @@ impl Request {
         };
         let Some(reply) = known.reply() else { return };
 
-        self.reply = Some(Reply { from: known.node, at: reply.when.time + DISTANCE_MS });
+        self.reply = Some(Reply { from: known.node, at: reply.received_at.time + DISTANCE_MS });
         // The reader only asks for keys whose write was confirmed before.
         self.is_wrong = self.kind == Kind::Read && *reply.value() == Datum::Nothing;
     }
@@ -264,7 +264,7 @@ impl Clients {
             Kind::Write => format!("k{serial}={serial}").into(),
             Kind::Read => {
                 let Some((_, write)) = self.last_answered(Kind::Write, now, session) else { return };
-                Store::key(&write.command).into()
+                Store::key_written_by(&write.command).into()
             }
         };
 
@@ -305,12 +305,12 @@ impl Clients {
 
         let event = match (request.number, request.kind, self.read_mode) {
             // Events number requests from 1.
-            (Some(number), ..) => Event::Again(number + 1, node),
+            (Some(number), ..) => Event::Retry(number + 1, node),
             (None, Kind::Read, Some(mode)) => Event::Read(node, request.command.clone(), mode),
             (None, ..) => Event::Request(node, request.command.clone()),
         };
         let next_number = session.history().clients().len();
-        let refusal = match session.act(&event, &mut |_| {}) {
+        let refusal = match session.apply(&event, &mut |_| {}) {
             Ok(()) => refusal_of(*request.number.get_or_insert(next_number), session),
             // The node is down.
             Err(_) => Some(Refusal { leader: None }),
@@ -349,8 +349,8 @@ struct Refusal {
 
 fn refusal_of(number: u64, session: &Session) -> Option<Refusal> {
     let request = session.history().clients().get(number)?;
-    let Answer::Refused(Some(reason)) = &request.answer else { return None };
-    let leader = reason.values.iter().find_map(|(_, value)| match value {
+    let RequestStatus::Refused(Some(reason)) = &request.status else { return None };
+    let leader = reason.arguments.iter().find_map(|(_, value)| match value {
         Datum::Node(node) if *node != request.node => Some(*node),
         _ => None,
     });

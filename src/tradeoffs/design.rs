@@ -8,11 +8,11 @@ use super::{Kind, with_commas};
 use crate::catalog::{self, Setup};
 use crate::i18n::MessageCatalog;
 use crate::model::{MAX_NODES, ProtocolOption, UiText};
-use crate::protocol::passive::ACK;
-use crate::protocol::raft::{CHECK_QUORUM, LEASE, PREVOTE, SERIALS, TIMEOUTS};
+use crate::protocol::passive::ACK_MODE;
+use crate::protocol::raft::{CHECK_QUORUM, ELECTION_TIMEOUTS, LEASE, PREVOTE, SERIALS};
 
-static OPTIONS: [&ProtocolOption; 4] = [&ACK, &TIMEOUTS, &PREVOTE, &CHECK_QUORUM];
-/// The range that the default of [`TIMEOUTS`] stands for.
+static OPTIONS: [&ProtocolOption; 4] = [&ACK_MODE, &ELECTION_TIMEOUTS, &PREVOTE, &CHECK_QUORUM];
+/// The range that the default of [`ELECTION_TIMEOUTS`] stands for.
 const DEFAULT_TIMEOUTS: &str = "150..300";
 const TIMEOUT_RANGES: [&str; 4] = ["60..120", DEFAULT_TIMEOUTS, "300..600", "600..1200"];
 const PLACEMENTS: [&str; 9] = ["2+1", "2+2", "3+2", "2+3", "3+3", "1+1+1", "2+2+1", "3+1+1", "3+3+3"];
@@ -97,21 +97,22 @@ impl Design {
     }
 
     fn has_option(&self, option: &ProtocolOption) -> bool {
-        self.setup.profile().choices.iter().any(|known| known.name == option.name)
+        self.setup.profile().options.iter().any(|known| known.name == option.name)
     }
 
     /// Whether a leader needs the votes of a majority, unlike a backup that takes over.
     pub(super) fn elects(&self) -> bool {
-        !self.has_option(&ACK)
+        !self.has_option(&ACK_MODE)
     }
 
     /// Whether a node refuses all candidates until its own election timer fires.
     pub(super) fn delays_elections(&self) -> bool {
-        self.elects() && [&PREVOTE, &LEASE].into_iter().any(|option| self.setup.config.is(option, "on"))
+        self.elects()
+            && [&PREVOTE, &LEASE].into_iter().any(|option| self.setup.config.option_is(option, "on"))
     }
 
     pub(super) fn confirms_at_once(&self) -> bool {
-        !self.elects() && self.setup.config.is(&ACK, "none")
+        !self.elects() && self.setup.config.option_is(&ACK_MODE, "none")
     }
 
     /// Whether a node can take over without a write that was confirmed.
@@ -121,7 +122,7 @@ impl Design {
         }
         let config = &self.setup.config;
         let majority_is_all = config.quorum() == usize::from(config.nodes);
-        self.confirms_at_once() || (config.is(&ACK, "majority") && !majority_is_all)
+        self.confirms_at_once() || (config.option_is(&ACK_MODE, "majority") && !majority_is_all)
     }
 
     /// Whether a read can be stale although all clocks run at the same speed.
@@ -135,7 +136,7 @@ impl Design {
 
     /// Whether even the longest election timeout is shorter than this.
     pub(crate) fn times_out_within(&self, time_ms: u64) -> bool {
-        let range = self.elects().then(|| self.get(Setting::Option(&TIMEOUTS)));
+        let range = self.elects().then(|| self.get(Setting::Option(&ELECTION_TIMEOUTS)));
         let longest = range.and_then(|range| range.split_once("..")?.1.parse::<u64>().ok());
         longest.is_some_and(|longest| longest < time_ms)
     }
@@ -152,9 +153,9 @@ impl Design {
         let words: &[&str] = match setting {
             Setting::Nodes => return (self.min_nodes..=MAX_NODES).map(|count| count.to_string()).collect(),
             Setting::Sites => &PLACEMENTS,
-            Setting::ReadMode => self.setup.profile().reads,
-            Setting::Option(option) if option.spans => &TIMEOUT_RANGES,
-            Setting::Option(option) => option.words,
+            Setting::ReadMode => self.setup.profile().read_modes,
+            Setting::Option(option) if option.accepts_range => &TIMEOUT_RANGES,
+            Setting::Option(option) => option.keywords,
         };
         words.iter().copied().map(String::from).collect()
     }
@@ -164,7 +165,9 @@ impl Design {
             Setting::Nodes => self.nodes().to_string(),
             Setting::Sites => self.sites.sizes(),
             Setting::ReadMode => self.read_mode.unwrap_or_default().into(),
-            Setting::Option(option) if option.spans && self.is_default(option) => DEFAULT_TIMEOUTS.into(),
+            Setting::Option(option) if option.accepts_range && self.is_default(option) => {
+                DEFAULT_TIMEOUTS.into()
+            }
             Setting::Option(option) => option.get(&self.setup.config),
         }
     }
@@ -188,7 +191,7 @@ impl Design {
                 self.setup.set("latency", &self.sites.latencies()).ok()
             }
             Setting::ReadMode => {
-                self.read_mode = self.setup.profile().reads.iter().copied().find(|mode| *mode == value);
+                self.read_mode = self.setup.profile().read_modes.iter().copied().find(|mode| *mode == value);
                 // Without the option, the leader never has a lease and falls back to ReadIndex.
                 self.set_option(&LEASE, if value == "lease" { "on" } else { "off" })
             }

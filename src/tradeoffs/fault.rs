@@ -1,10 +1,10 @@
 //! A fault or a repair that happens to both designs at the same time, and the events that it stands for in one run.
 
 use super::sites::{Site, Sites};
-use super::{Record, with_commas};
+use super::{FinishedRun, with_commas};
 use crate::i18n::MessageCatalog;
 use crate::model::text::{distinct, join};
-use crate::model::{Ends, Event, Facts, Groups, NodeId, NodeSet, TimeRange, UiText};
+use crate::model::{Event, Facts, LinkSelection, NodeId, NodeSet, PartitionGroups, TimeRange, UiText};
 use serde::Deserialize;
 use std::fmt;
 
@@ -91,7 +91,7 @@ impl Fault {
     }
 
     /// One label for several faults, such as "n1,n2 killed, n3 slow". The records tell who the leader was.
-    pub(crate) fn joint_label(faults: &[Fault], records: &[Record], catalog: &MessageCatalog) -> String {
+    pub(crate) fn joint_label(faults: &[Fault], records: &[FinishedRun], catalog: &MessageCatalog) -> String {
         let mut labels = Vec::new();
         for alike in faults.chunk_by(|one, next| one.label_key() == next.label_key()) {
             let mut names: Vec<String> =
@@ -103,7 +103,7 @@ impl Fault {
     }
 
     /// Names the leader of each run if they differ: "leader n2/n1".
-    fn target_name(&self, records: &[Record], catalog: &MessageCatalog) -> String {
+    fn target_name(&self, records: &[FinishedRun], catalog: &MessageCatalog) -> String {
         let name = self.target.name(catalog);
         let applied = records.iter().flat_map(|record| &record.applied);
         let mut hit: Vec<NodeSet> =
@@ -135,19 +135,20 @@ impl Fault {
         let (events, if_none): (Vec<Event>, _) = match self.action {
             FaultAction::Kill => (kill(nodes.without(down), facts), "tradeoffs.already-down"),
             FaultAction::Restart => {
-                (nodes.among(down).iter().map(Event::Restart).collect(), "tradeoffs.already-up")
+                (nodes.intersection(down).iter().map(Event::Restart).collect(), "tradeoffs.already-up")
             }
             FaultAction::Cut if facts.has_cuts() => {
                 (Vec::from_iter(cut_further(nodes, facts)), "tradeoffs.already-cut")
             }
             FaultAction::Isolate | FaultAction::Cut => {
                 let others = NodeSet::full(facts.config.nodes).without(nodes);
-                let partition = (!others.is_empty()).then(|| Event::Partition(Groups(vec![nodes, others])));
+                let partition =
+                    (!others.is_empty()).then(|| Event::Partition(PartitionGroups(vec![nodes, others])));
                 (Vec::from_iter(partition), "tradeoffs.no-others")
             }
             FaultAction::Slow(low, high) => {
                 let linked = nodes.iter().filter(|_| facts.config.nodes > 1);
-                let slow = |node| Event::Slow(Ends::Node(node), Some(TimeRange(low, high)));
+                let slow = |node| Event::SetLatency(LinkSelection::Node(node), Some(TimeRange(low, high)));
                 (linked.map(slow).collect(), "tradeoffs.no-others")
             }
             FaultAction::Heal => (heal(facts), "tradeoffs.already-healthy"),
@@ -186,17 +187,17 @@ fn kill(nodes: NodeSet, facts: &Facts) -> Vec<Event> {
 /// Divides each side of the present partition into these nodes and the others; `None` if that changes nothing.
 fn cut_further(nodes: NodeSet, facts: &Facts) -> Option<Event> {
     let all = NodeSet::full(facts.config.nodes);
-    let sides = distinct(facts.cuts.iter().map(|unreachable| all.without(*unreachable)));
-    let parts = sides.iter().flat_map(|side| [side.among(nodes), side.without(nodes)]);
+    let sides = distinct(facts.cut_links.iter().map(|unreachable| all.without(*unreachable)));
+    let parts = sides.iter().flat_map(|side| [side.intersection(nodes), side.without(nodes)]);
     let groups: Vec<NodeSet> = parts.filter(|part| !part.is_empty()).collect();
-    (groups.len() > sides.len()).then_some(Event::Partition(Groups(groups)))
+    (groups.len() > sides.len()).then_some(Event::Partition(PartitionGroups(groups)))
 }
 
 fn heal(facts: &Facts) -> Vec<Event> {
-    let slow_senders: NodeSet = facts.slow.iter().map(|((from, _), _)| *from).collect();
+    let slow_senders: NodeSet = facts.slow_links.iter().map(|((from, _), _)| *from).collect();
     let mut events: Vec<Event> =
-        slow_senders.iter().map(|node| Event::Slow(Ends::Node(node), None)).collect();
-    if facts.cuts.iter().any(|unreachable| !unreachable.is_empty()) {
+        slow_senders.iter().map(|node| Event::SetLatency(LinkSelection::Node(node), None)).collect();
+    if facts.cut_links.iter().any(|unreachable| !unreachable.is_empty()) {
         events.push(Event::Heal(None));
     }
     events

@@ -2,9 +2,9 @@
 //!
 //! A *gap* is the time between two replies. If there is a reader, gaps and unanswered requests are those of the reader.
 
-use super::{DURATION_MS, END_MS, Fault, INTERVAL_MS, Kind, Record, Request, TIMEOUT_MS, seconds};
+use super::{DURATION_MS, END_MS, Fault, FinishedRun, INTERVAL_MS, Kind, Request, TIMEOUT_MS, seconds};
 use crate::i18n::MessageCatalog;
-use crate::model::{NOTHING, UiText};
+use crate::model::{ABSENT_TEXT, UiText};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -47,7 +47,12 @@ pub struct Period {
 }
 
 impl Figures {
-    pub(super) fn of(record: &Record, subject: Kind, faults: &[Fault], healthy_messages: u64) -> Figures {
+    pub(super) fn of(
+        record: &FinishedRun,
+        subject: Kind,
+        faults: &[Fault],
+        healthy_messages: u64,
+    ) -> Figures {
         let of_kind = |kind| record.requests.iter().filter(move |request| request.kind == kind);
         let writes_in =
             |period: Range<u64>| of_kind(Kind::Write).filter(move |write| period.contains(&write.time()));
@@ -203,7 +208,7 @@ impl Figure {
     }
 
     pub fn value(self, figures: &Figures) -> String {
-        let time = |time: Option<u64>| time.map_or(NOTHING.into(), |time| format!("{time} ms"));
+        let time = |time: Option<u64>| time.map_or(ABSENT_TEXT.into(), |time| format!("{time} ms"));
         match self {
             Figure::Write | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
                 time(self.period(figures).map_or(figures.write, |period| period.write))
@@ -216,7 +221,7 @@ impl Figure {
             Figure::Unanswered => figures.unanswered.to_string(),
             Figure::Lost => figures.lost.to_string(),
             Figure::Stale => figures.stale.to_string(),
-            Figure::Messages => figures.messages.map_or(NOTHING.into(), |count| count.to_string()),
+            Figure::Messages => figures.messages.map_or(ABSENT_TEXT.into(), |count| count.to_string()),
         }
     }
 

@@ -44,10 +44,10 @@ impl Question {
             return Ok(experiment);
         }
 
-        let parts = link.strip_suffix(END).ok_or_else(|| Diagnostic::plain("tradeoffs.link-cut-off"))?;
+        let parts = link.strip_suffix(END).ok_or_else(|| Diagnostic::from_key("tradeoffs.link-cut-off"))?;
         experiment.faults.clear();
         for part in parts.split('/').skip(1) {
-            experiment.apply(part).ok_or_else(|| Diagnostic::word("tradeoffs.link-damaged", part))?;
+            experiment.apply(part).ok_or_else(|| Diagnostic::about_word("tradeoffs.link-damaged", part))?;
         }
         Ok(experiment)
     }

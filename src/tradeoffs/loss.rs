@@ -4,7 +4,7 @@
 //! this answer is computed from the record of the whole run.
 
 use super::record::ClusterState;
-use super::{Design, Record, Request, seconds};
+use super::{Design, FinishedRun, Request, seconds};
 use crate::model::{NodeId, UiText};
 use crate::why::question::{Part, Question};
 
@@ -37,7 +37,7 @@ impl Obstacle {
     }
 }
 
-impl Record {
+impl FinishedRun {
     /// A question for the lab. Its answer lists the faults, the confirmation and the takeover in order of time.
     pub fn why_lost(&self, write: &Request, design: &Design) -> Option<Question> {
         let reply = write.reply.filter(|_| write.is_wrong)?;

@@ -1,20 +1,20 @@
 //! What happened in a short span of a run: the sentences about it, and the step at which the lab opens.
 
 use super::record::{ClusterState, Overwrite};
-use super::{Kind, Outage, Record, Request, Span, seconds};
+use super::{FinishedRun, Kind, Outage, Request, Span, seconds};
 use crate::history::{History, MomentId};
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeSet, UiText};
 use std::ops::Range;
 
-pub(crate) struct Moment<'a> {
-    pub record: &'a Record,
+pub(crate) struct TimeWindow<'a> {
+    pub record: &'a FinishedRun,
     pub span: Range<u64>,
     /// The kind of requests to look at.
     pub kind: Kind,
 }
 
-impl<'a> Moment<'a> {
+impl<'a> TimeWindow<'a> {
     /// The requests that were made in the span.
     pub fn requests(&self) -> impl DoubleEndedIterator<Item = &'a Request> {
         let all = &self.record.requests;

@@ -2,7 +2,7 @@
 //!
 //! The conclusion and the claims are written in Jinja's syntax, where `a` and `b` are the [`Figures`] of the two designs.
 
-use super::{Design, Experiment, Fault, Figure, Figures, Record, Target};
+use super::{Design, Experiment, Fault, Figure, Figures, FinishedRun, Target};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::NodeId;
 use crate::model::source_files::is_source;
@@ -65,7 +65,7 @@ impl Variation {
         Experiment { faults: self.faults.clone().unwrap_or(experiment.faults), ..experiment }
     }
 
-    pub fn failed_claims(&self, records: &[Record; 2]) -> Vec<&str> {
+    pub fn failed_claims(&self, records: &[FinishedRun; 2]) -> Vec<&str> {
         failed(&self.claims, records)
     }
 }
@@ -156,7 +156,7 @@ impl Question {
     }
 
     /// The claims that do not hold for these runs, or cannot be evaluated.
-    pub fn failed_claims(&self, records: &[Record; 2]) -> Vec<&str> {
+    pub fn failed_claims(&self, records: &[FinishedRun; 2]) -> Vec<&str> {
         failed(&self.claims, records)
     }
 
@@ -164,7 +164,7 @@ impl Question {
     pub fn conclusion(
         &self,
         experiment: &Experiment,
-        records: &[Record; 2],
+        records: &[FinishedRun; 2],
         language: Language,
     ) -> Option<Conclusion> {
         if *experiment != self.experiment() {
@@ -182,7 +182,7 @@ impl Question {
     }
 }
 
-fn failed<'a>(claims: &'a [String], records: &[Record; 2]) -> Vec<&'a str> {
+fn failed<'a>(claims: &'a [String], records: &[FinishedRun; 2]) -> Vec<&'a str> {
     let environment = environment();
     let variables = variables(records);
     let holds = |claim| {
@@ -198,7 +198,7 @@ fn environment<'a>() -> Environment<'a> {
     environment
 }
 
-fn variables(records: &[Record; 2]) -> Value {
+fn variables(records: &[FinishedRun; 2]) -> Value {
     let [a, b]: [&Figures; 2] = records.each_ref().map(|record| &record.figures);
     context! { a, b }
 }

@@ -6,7 +6,7 @@ use crate::model::{Activity, Command, Facts, Log, NodeFacts, NodeId, NodeSet, Ui
 use crate::sim::Step;
 
 #[derive(Clone, Debug, Default)]
-pub struct Record {
+pub struct FinishedRun {
     /// In the order in which they were first sent.
     pub requests: Vec<Request>,
     pub figures: Figures,
@@ -81,11 +81,11 @@ pub(super) struct Overwrite {
 impl ClusterState {
     pub fn of(facts: &Facts, moment: MomentId) -> ClusterState {
         let leaders = || facts.leaders().filter(|node| node.up);
-        let sides = facts.cuts.iter().copied().filter(|unreachable| !unreachable.is_empty());
+        let sides = facts.cut_links.iter().copied().filter(|unreachable| !unreachable.is_empty());
         let outside_largest = sides.min_by_key(|side| side.len()).unwrap_or_default();
         let is_each_alone = facts.nodes.len() > 2 && outside_largest.len() == facts.nodes.len() - 1;
         let is_slow = |node: &NodeId| {
-            let slow_links = facts.slow.iter().filter(|((from, _), _)| from == node).count();
+            let slow_links = facts.slow_links.iter().filter(|((from, _), _)| from == node).count();
             slow_links > 0 && slow_links == facts.nodes.len() - 1
         };
 
@@ -94,12 +94,12 @@ impl ClusterState {
             moment,
             is_fault: false,
             leaders: leaders().map(|node| node.id).collect(),
-            role: leaders().next().map_or("", |node| node.status.word),
+            role: leaders().next().map_or("", |node| node.status.role_key),
             deposed: None,
             down: facts.down(),
             cut_off: if is_each_alone { NodeSet::full(facts.config.nodes) } else { outside_largest },
-            cuts: facts.cuts.clone(),
-            slow: facts.config.all().filter(is_slow).collect(),
+            cuts: facts.cut_links.clone(),
+            slow: facts.config.node_ids().filter(is_slow).collect(),
             nodes: facts.config.nodes,
         }
     }
@@ -112,14 +112,14 @@ impl ClusterState {
         let all = NodeSet::full(self.nodes);
         let connected = all.without(self.cut_off).without(self.down);
         if connected.is_majority_of(all) {
-            self.leaders.among(connected).is_empty().then_some(Outage::NoLeader)
+            self.leaders.intersection(connected).is_empty().then_some(Outage::NoLeader)
         } else {
             Some(Outage::NoMajority)
         }
     }
 }
 
-impl Record {
+impl FinishedRun {
     pub(super) fn find_outages(&self, design: &Design) -> Vec<(Outage, Span)> {
         let mut changes: Vec<_> = self
             .states
@@ -138,11 +138,11 @@ impl Record {
 
     /// Notes what a scheduled step has changed. `facts` gives the state after it.
     pub(super) fn observe(&mut self, step: &Step, moment: MomentId, facts: impl FnOnce() -> Facts) {
-        let Some((before, after)) = &step.change else { return };
+        let Some((before, after)) = &step.before_and_after else { return };
         let sender = step.message().map(|message| message.from());
 
-        let has_led = before.activity() == Activity::Leads;
-        if has_led != (after.activity() == Activity::Leads) {
+        let has_led = before.activity() == Activity::Leading;
+        if has_led != (after.activity() == Activity::Leading) {
             let deposed = sender.filter(|_| has_led).map(|sender| (after.id, sender));
             self.states.push(ClusterState { deposed, ..ClusterState::of(&facts(), moment) });
         }
@@ -151,12 +151,12 @@ impl Record {
 
     pub(super) fn note_overwrite(&mut self, step: &Step, moment: MomentId) {
         // A confirmed write can only be discarded together with the view in which the node got it.
-        if let Some((before, after)) = &step.change
+        if let Some((before, after)) = &step.before_and_after
             && let Some(sender) = step.message().map(|message| message.from())
             && before.epoch != after.epoch
         {
             let old = writes(before);
-            let commands = commands_after(&old, old.common(&writes(after)));
+            let commands = commands_after(&old, old.common_prefix_len(&writes(after)));
             self.overwrites.push(Overwrite { time: step.time, moment, node: after.id, sender, commands });
         }
     }

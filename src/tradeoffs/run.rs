@@ -3,7 +3,7 @@
 use super::clients::Clients;
 use super::record::{ClusterState, commands_after, writes};
 use super::{
-    DURATION_MS, Design, END_MS, FIRST_REQUEST_MS, Fault, FaultAction, Figures, Kind, Record, Target,
+    DURATION_MS, Design, END_MS, FIRST_REQUEST_MS, Fault, FaultAction, Figures, FinishedRun, Kind, Target,
 };
 use crate::model::Command;
 use crate::session::Session;
@@ -24,7 +24,7 @@ pub struct Run {
     clients: Clients,
     faults: Vec<Fault>,
     faults_done: usize,
-    record: Record,
+    record: FinishedRun,
     /// The messages between nodes, from the first request until the first fault.
     healthy_messages: u64,
     /// After the end, a copy of the cluster in which everything is repaired. It shows which writes are lost for good.
@@ -54,7 +54,7 @@ impl Run {
             clients: Clients::new(design),
             faults: faults.to_vec(),
             faults_done: 0,
-            record: Record { states, ..Record::default() },
+            record: FinishedRun { states, ..FinishedRun::default() },
             healthy_messages: 0,
             repaired: None,
         }
@@ -67,7 +67,8 @@ impl Run {
                 self.step();
                 continue;
             };
-            let Some((event, time)) = repaired.next().filter(|(_, time)| *time <= END_MS + SETTLE_MS) else {
+            let Some((event, time)) = repaired.next_event().filter(|(_, time)| *time <= END_MS + SETTLE_MS)
+            else {
                 return true;
             };
             let step = repaired.apply(&event, time).expect(POSSIBLE);
@@ -78,7 +79,7 @@ impl Run {
 
     fn step(&mut self) {
         let due = [
-            self.session.present().next().map(|(_, time)| (time, Actor::Cluster)),
+            self.session.cluster().next_event().map(|(_, time)| (time, Actor::Cluster)),
             self.clients.next_time().map(|time| (time, Actor::Client)),
             self.faults.get(self.faults_done).map(|fault| (fault.at, Actor::Fault)),
         ];
@@ -103,7 +104,7 @@ impl Run {
         }
 
         let history = self.session.history();
-        if let Some(step) = history.last().filter(|_| history.cursor() != earlier_moment) {
+        if let Some(step) = history.last_step().filter(|_| history.cursor() != earlier_moment) {
             if (FIRST_REQUEST_MS..self.healthy_until()).contains(&time) {
                 self.healthy_messages += step.sent.len() as u64;
             }
@@ -116,7 +117,7 @@ impl Run {
     }
 
     fn wait_until(&mut self, time: u64) {
-        self.session.run(ScriptCommand::At(time), &mut |_| {}).expect(POSSIBLE);
+        self.session.run(ScriptCommand::SetClock(time), &mut |_| {}).expect(POSSIBLE);
     }
 
     fn apply_next_fault(&mut self) {
@@ -129,11 +130,11 @@ impl Run {
             Ok(events) => {
                 self.record.applied.extend(fault.nodes(&facts, sites).map(|nodes| (fault, nodes)));
                 for event in &events {
-                    self.session.act(event, &mut |_| {}).expect(POSSIBLE);
+                    self.session.apply(event, &mut |_| {}).expect(POSSIBLE);
                 }
                 let state = ClusterState::of(&self.session.facts(), self.session.history().cursor());
                 let heals =
-                    facts.cuts.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
+                    facts.cut_links.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
                 if heals && fault.action == FaultAction::Isolate {
                     self.record.healing_cuts.push(fault);
                 }
@@ -144,7 +145,7 @@ impl Run {
     }
 
     fn repaired_copy(&self) -> Box<dyn Simulation> {
-        let mut copy = self.session.present().fork();
+        let mut copy = self.session.cluster().fork();
         for action in [FaultAction::Heal, FaultAction::Restart] {
             let repair = Fault { at: END_MS, action, target: Target::All };
             // A repair is refused if nothing is broken.
@@ -156,7 +157,7 @@ impl Run {
     }
 
     /// Completes the run. Returns what the clients experienced, and the session that has every step.
-    pub fn finish(mut self) -> (Record, Session) {
+    pub fn finish(mut self) -> (FinishedRun, Session) {
         self.advance(usize::MAX);
         let Run { design, session, clients, faults, mut record, healthy_messages, repaired, .. } = self;
 

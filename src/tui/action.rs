@@ -59,7 +59,7 @@ pub enum UiCommand {
     SelectNode(NodeId),
     SelectMessage(u64),
     /// Act on the selected node or message, with this script verb.
-    Do(&'static str),
+    ApplyVerb(&'static str),
     /// Deliver the selected message and the others of its phase.
     DeliverPhase,
     /// Acknowledge a move for which the lab would have asked for `enter`.
@@ -106,12 +106,12 @@ pub enum UiCommand {
     /// Open the trade-off that belongs to the lesson.
     OpenTradeoff,
     Tradeoff(Command),
-    Action(Action),
+    LabCommand(LabCommand),
 }
 
 /// A command that only the lab has.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Action {
+pub enum LabCommand {
     Run(ScriptCommand),
     /// Parse and run a command.
     RunText(String),
@@ -184,7 +184,7 @@ pub enum Action {
     /// Ask for the groups of a partition.
     Groups,
     /// Open the link matrix, and act there.
-    InMatrix(Box<Action>),
+    InMatrix(Box<LabCommand>),
     Link(LinkChoice),
     /// Open the form for the logs of a run.
     Logs,

@@ -79,7 +79,7 @@ pub(crate) fn by_row<'a, T>(
     let mut first_minor_positions = vec![None; fates.len()];
     let mut placed = Vec::with_capacity(events.len());
     for (position, event) in events.into_iter().enumerate() {
-        let row = messages[position].and_then(|_| likenesses.next()).map(|likeness| likeness.row);
+        let row = messages[position].and_then(|_| likenesses.next()).map(|grouping_key| grouping_key.row);
         let minor_row = row.filter(|_| messages[position].is_some_and(&is_minor));
 
         let place = row.map_or(position, |row| *first_positions[row].get_or_insert(position));

@@ -4,11 +4,11 @@
 //! A *case* is one question about what a node should do with a message. The [`Aftermath`] of a wrong answer is what it
 //! leads to: in the case that was asked or, if it does no harm there, `elsewhere`, in a similar case.
 
-use crate::diagram::Show;
-use crate::diagram::board::{BoardState, Parts};
+use crate::diagram::Visibility;
+use crate::diagram::board::{BoardState, ShownParts};
 use crate::lesson::course::Next;
 use crate::lesson::library::LessonCard;
-use crate::model::{Facts, NodeId, PictureSlot, UiText};
+use crate::model::{DiagramPosition, Facts, NodeId, UiText};
 use crate::practice::{
     Aftermath, Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage,
 };
@@ -141,7 +141,7 @@ impl Practice {
     pub fn case(&self) -> Question {
         match &self.mode {
             PracticeMode::Round(round) => round.question().clone(),
-            PracticeMode::Night(night) => Question::Node(night.shared()),
+            PracticeMode::Night(night) => Question::Node(night.shared_case()),
             PracticeMode::Sabotage(game) => Question::Node(game.case().clone()),
         }
     }
@@ -182,7 +182,7 @@ impl Practice {
     fn missed_rule(&self) -> Option<Rule> {
         match (&self.mode, &self.phase) {
             (PracticeMode::Night(night), Phase::End) if night.harm().is_some() => {
-                night.wrong().map(|(case, _)| case.rule())
+                night.harmful_mistake().map(|(case, _)| case.rule())
             }
             (PracticeMode::Sabotage(game), Phase::Consequence(_))
                 if self.selected == Some(game.harmful()) =>
@@ -222,7 +222,8 @@ impl Mistake {
         reduced_motion: bool,
     ) -> Option<Mistake> {
         let example = source.example_run()?;
-        let parts = Parts { is_like_lab: true, ..Parts::new(shown_state(&example.session.facts())) };
+        let parts =
+            ShownParts { is_like_lab: true, ..ShownParts::new(shown_state(&example.session.facts())) };
 
         let history = example.session.history();
         // There is no caption to reveal step by step, so every step reveals all of it.
@@ -258,11 +259,11 @@ impl Mistake {
 }
 
 /// What the animation of a mistake shows: the state of every node, without clients, snapshots and members.
-fn shown_state(facts: &Facts) -> Show {
-    let mut show = Show { clients: false, ..Show::all(facts.profile, facts.nodes.len() as u8) };
-    show.fields.retain(|field| match field.spot {
-        PictureSlot::Card => field.word != "snapshot",
-        PictureSlot::Bare | PictureSlot::Members(..) => false,
+fn shown_state(facts: &Facts) -> Visibility {
+    let mut show = Visibility { clients: false, ..Visibility::all(facts.profile, facts.nodes.len() as u8) };
+    show.fields.retain(|field| match field.diagram {
+        DiagramPosition::Card => field.why_name != "snapshot",
+        DiagramPosition::CardWithoutName | DiagramPosition::Members(..) => false,
         _ => true,
     });
     show

@@ -6,8 +6,8 @@
 use crate::i18n::MessageCatalog;
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
-use crate::tradeoffs::moment::Moment;
-use crate::tradeoffs::{DURATION_MS, Experiment, Fault, Question, Record, Run};
+use crate::tradeoffs::moment::TimeWindow;
+use crate::tradeoffs::{DURATION_MS, Experiment, Fault, FinishedRun, Question, Run};
 use command::{Command, MenuKind};
 use std::ops::Range;
 use std::time::Duration;
@@ -37,7 +37,7 @@ pub struct Tradeoffs {
     /// The runs that are being computed.
     runs: Option<[Run; 2]>,
     /// The last results. They stay on the screen until new ones are ready.
-    records: Option<[Record; 2]>,
+    records: Option<[FinishedRun; 2]>,
     are_records_current: bool,
     /// The finished runs. The lab takes one without copying it, and they are computed again when it closes.
     sessions: Option<[Session; 2]>,
@@ -95,7 +95,7 @@ impl Tradeoffs {
     }
 
     /// The results of the present experiment, once the charts show all of them.
-    fn results(&self) -> Option<&[Record; 2]> {
+    fn results(&self) -> Option<&[FinishedRun; 2]> {
         self.records.as_ref().filter(|_| self.are_records_current && self.growth.is_none())
     }
 
@@ -108,11 +108,15 @@ impl Tradeoffs {
         self.growth.map_or(SLOTS, |time| (time.as_millis() / SLOT_GROWTH.as_millis()) as u64)
     }
 
-    fn moment<'a>(&self, record: &'a Record, slots: Range<u64>) -> Moment<'a> {
-        Moment { record, span: slots.start * SLOT_MS..slots.end * SLOT_MS, kind: self.experiment.subject() }
+    fn moment<'a>(&self, record: &'a FinishedRun, slots: Range<u64>) -> TimeWindow<'a> {
+        TimeWindow {
+            record,
+            span: slots.start * SLOT_MS..slots.end * SLOT_MS,
+            kind: self.experiment.subject(),
+        }
     }
 
-    fn at_cursor(&self) -> Option<Moment<'_>> {
+    fn at_cursor(&self) -> Option<TimeWindow<'_>> {
         Some(self.moment(&self.results()?[self.design], self.cursor..self.cursor + 1))
     }
 
@@ -195,7 +199,7 @@ impl Tradeoffs {
         let step = self.at_cursor()?.step(session.history());
         session.run(ScriptCommand::Goto(step as u64), &mut |_| {}).ok()?;
         // If nothing happened in the slot, only the clock has reached it.
-        session.run(ScriptCommand::At(session.now().max(self.cursor_ms())), &mut |_| {}).ok()?;
+        session.run(ScriptCommand::SetClock(session.now().max(self.cursor_ms())), &mut |_| {}).ok()?;
         Some(session)
     }
 }

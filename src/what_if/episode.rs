@@ -200,7 +200,7 @@ impl Episode<'_> {
     /// Picks one of the options, with a probability in proportion to its weight.
     fn choose<T: Copy, const N: usize>(&mut self, options: [(T, usize); N]) -> T {
         let weights = options.map(|(_, weight)| weight);
-        let (option, _) = options[self.rng.weighted(&weights)];
+        let (option, _) = options[self.rng.weighted_index(&weights)];
         option
     }
 

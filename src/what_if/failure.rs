@@ -14,7 +14,7 @@ pub(crate) enum Failure {
     WrongStep,
     /// No request completes, although a majority is up and connected.
     Stuck {
-        obstacle: Obstacle,
+        obstacle: StuckReason,
         /// The nodes that stay down.
         down: NodeSet,
         /// The number of events that lead to the outage. The others are the attempt to recover.
@@ -62,7 +62,7 @@ impl From<&Violation> for Harm {
 
 /// Why no request completes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Obstacle {
+pub(crate) enum StuckReason {
     /// No election produces a leader that all nodes follow.
     NoLeader,
     /// This leader does not commit the request, or does not confirm it.

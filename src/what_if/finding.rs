@@ -17,7 +17,7 @@ use crate::sim::Simulation;
 
 /// A run that shows a failure.
 #[derive(Clone, Debug)]
-pub(crate) struct Finding {
+pub(crate) struct FailingRun {
     /// The cluster of the run. It may have another size than the one that was asked about, and an option without which
     /// an injected bug has no effect.
     pub setup: Setup,
@@ -29,13 +29,13 @@ pub(crate) struct Finding {
 }
 
 /// The finding for a run whose last event violates a guarantee.
-pub fn of_violation(shared: &Shared, variant: &Variant, run: &Run) -> Option<Finding> {
+pub fn of_violation(shared: &Shared, variant: &Variant, run: &Run) -> Option<FailingRun> {
     let failure = run.violation.clone()?;
     confirm(shared, variant, run, with_duplicates(&run.events), failure)
 }
 
 /// The finding for a run after which a recovery is stuck. Its events include those of the recovery.
-pub async fn of_stuck_run(shared: &Shared, variant: &Variant, mut run: Run) -> Option<Finding> {
+pub async fn of_stuck_run(shared: &Shared, variant: &Variant, mut run: Run) -> Option<FailingRun> {
     let up = run.up_nodes();
     let down = run.node_ids().iter().filter(|node| !up.contains(*node)).collect();
 
@@ -88,18 +88,18 @@ fn confirm(
     run: &Run,
     events: Vec<Event>,
     failure: Failure,
-) -> Option<Finding> {
+) -> Option<FailingRun> {
     let setup = &variant.setup;
     let mut sim = setup.start().ok()?;
     let replayed = replay(&mut *sim, &events);
 
     if replayed.is_err() || !has_same_result(&*sim, run) {
-        let server_error = setup.program.as_ref().and_then(|program| program.failure());
+        let server_error = setup.program.as_ref().and_then(|program| program.first_error());
         let error = server_error.unwrap_or_else(|| "what-if.not-repeatable".into());
         shared.context.error.get_or_init(|| error);
         return None;
     }
-    Some(Finding { setup: setup.clone(), events, failure, is_baseline: false })
+    Some(FailingRun { setup: setup.clone(), events, failure, is_baseline: false })
 }
 
 /// Applies events at time 0. Fails at the first one that is impossible.

@@ -6,8 +6,8 @@
 
 use super::failure::Harm;
 use crate::model::{Clients, Command, Datum, NodeFacts, SafetyHistory, UiText, Violation};
-use crate::protocol::multi_paxos::guarantees::slots;
-use crate::protocol::paxos::ballots;
+use crate::protocol::multi_paxos::guarantees::records_by_slot;
+use crate::protocol::paxos::paxos_record;
 use crate::protocol::raft::Raft;
 use std::collections::BTreeSet;
 
@@ -49,7 +49,7 @@ pub fn deciding_violation(violations: &[Violation]) -> Option<&Violation> {
 
 /// The harm in Paxos: two different decisions, or one that no client requested.
 pub fn of_decision(history: &SafetyHistory) -> Option<Harm> {
-    let decided = &ballots(history).decided;
+    let decided = &paxos_record(history).decided;
     if let Some(text) = describe_disagreement(decided, "what-if.two-decisions") {
         return Some(Harm { guarantee: "agreement", text });
     }
@@ -59,12 +59,12 @@ pub fn of_decision(history: &SafetyHistory) -> Option<Harm> {
 
 /// The harm in Multi-Paxos: in some slot, two different decisions, or a write that no client requested.
 pub fn of_slots(history: &SafetyHistory) -> Option<Harm> {
-    slots(history).find(|slot, ballots| {
+    records_by_slot(history).find_map(|slot, ballots| {
         if let Some(text) = describe_disagreement(&ballots.decided, "what-if.two-decisions-in-slot") {
             return Some(Harm { guarantee: "agreement", text: text.with("slot", slot) });
         }
 
-        let writes = ballots.decided.iter().filter(|value| !value.reads);
+        let writes = ballots.decided.iter().filter(|value| !value.is_read);
         let mut commands = writes.filter_map(|value| value.command.as_ref());
         commands.find(|command| !history.was_requested(command)).map(unrequested_decision)
     })
@@ -87,8 +87,8 @@ fn unrequested_decision(value: &Command) -> Harm {
 
 /// The harm in Raft with retries: a node has applied more increments than clients have requested.
 pub fn of_retries(node: &NodeFacts, clients: &Clients) -> Option<Harm> {
-    let Datum::Number(applied) = node.of::<Raft>().store.get("x") else { return None };
-    let requested = clients.newest().filter(|(_, request)| &*request.command == INCREMENT).count();
+    let Datum::Number(applied) = node.state_as::<Raft>().store.get("x") else { return None };
+    let requested = clients.newest_first().filter(|(_, request)| &*request.command == INCREMENT).count();
     if applied <= requested as u64 {
         return None;
     }

@@ -2,23 +2,23 @@
 //!
 //! A task pauses before each step of a cluster, and polling it takes that step.
 
-use crate::sim::tasks::{Task, pause, poll};
+use crate::sim::tasks::{Task, poll, yield_now};
 use std::collections::VecDeque;
 
 /// How many runs advance together. An external server has up to this many requests to work on.
 const LANES: usize = 64;
 
 /// Tasks that take turns, one step at a time. Each ends with a result of type `T`.
-pub struct Lanes<T> {
+pub struct RoundRobin<T> {
     /// The unfinished tasks, starting with the one whose turn is next.
     tasks: VecDeque<Task<T>>,
     /// The number of steps that they have taken.
     pub steps: u64,
 }
 
-impl<T> Lanes<T> {
-    pub fn new() -> Lanes<T> {
-        Lanes { tasks: VecDeque::new(), steps: 0 }
+impl<T> RoundRobin<T> {
+    pub fn new() -> RoundRobin<T> {
+        RoundRobin { tasks: VecDeque::new(), steps: 0 }
     }
 
     pub fn has_room(&self) -> bool {
@@ -42,7 +42,7 @@ impl<T> Lanes<T> {
     /// Lets the next task take a step. Returns its result if it has ended.
     pub async fn step(&mut self) -> Option<T> {
         // The task's own pause ends at the `poll` below, so the caller has to be paused here.
-        pause().await;
+        yield_now().await;
 
         let mut task = self.tasks.pop_front()?;
         let result = poll(&mut task);

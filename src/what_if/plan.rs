@@ -13,11 +13,11 @@
 use super::harm::is_helper;
 use super::run::{Context, Family, Run};
 use crate::catalog::Setup;
-use crate::model::config::ACCEPTORS;
+use crate::model::config::ACCEPTOR_COUNT;
 use crate::model::text::distinct;
 use crate::model::{BugEffect, Diagnostic, InjectedBug, MAX_NODES, Profile, UiText};
 use crate::protocol::paxos::roles;
-use crate::protocol::raft::{CHECK_QUORUM, JOINT, LEASE, SERIALS, SIZE};
+use crate::protocol::raft::{CHECK_QUORUM, INITIAL_MEMBERS, JOINT, LEASE, SERIALS};
 use std::sync::Arc;
 
 /// The usual cluster sizes. Some failures need five nodes, and a wrong majority needs an even number.
@@ -99,7 +99,7 @@ impl Size {
         let mut setup = setup.clone();
         setup.config.nodes = self.nodes;
         if let Some(members) = self.members {
-            let option = if setup.config.has_separate_roles() { &ACCEPTORS } else { &SIZE };
+            let option = if setup.config.has_separate_roles() { &ACCEPTOR_COUNT } else { &INITIAL_MEMBERS };
             setup.set("option", &format!("{}={members}", option.name))?;
         }
         Ok(setup)
@@ -139,15 +139,15 @@ pub fn variants(
 /// Keeps only the protocol, its options and the change. Any initial state, latency or recorded run is removed.
 fn from_empty_disks(setup: &Setup) -> Setup {
     let mut plain = setup.clone();
-    plain.plants.clear();
+    plain.given_state.clear();
     plain.latency = None;
     plain.recording = None;
-    plain.config.secret = false;
+    plain.config.hides_bugs = false;
     plain
 }
 
 fn injected_bugs(setup: &Setup) -> &[&'static InjectedBug] {
-    &setup.broken
+    &setup.injected_bugs
 }
 
 /// A setup without its injected bugs and external server, or `None` if it has neither.
@@ -157,7 +157,7 @@ fn without_change(setup: &Setup) -> Option<Setup> {
     }
 
     let mut unchanged = setup.clone();
-    unchanged.broken.clear();
+    unchanged.injected_bugs.clear();
     unchanged.program = None;
     Some(unchanged)
 }
@@ -166,7 +166,7 @@ fn without_change(setup: &Setup) -> Option<Setup> {
 /// the user has named it among the `options`.
 pub fn has_retries(setup: &Setup, options: &[String]) -> bool {
     let is_named = options.iter().any(|option| option_name(option) == SERIALS.name);
-    is_raft(setup) && (is_named || setup.config.is(&SERIALS, "on"))
+    is_raft(setup) && (is_named || setup.config.option_is(&SERIALS, "on"))
 }
 
 fn is_raft(setup: &Setup) -> bool {
@@ -207,10 +207,11 @@ fn scenarios(given: &Setup, retries: bool) -> Result<Vec<Scenario>, Diagnostic> 
 /// The kinds of events that the options and the injected bugs involve.
 fn raft_features(given: &Setup, retries: bool) -> Features {
     let config = given.config;
-    let affects_reads = [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(|option| config.is(option, "on"));
+    let affects_reads =
+        [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(|option| config.option_is(option, "on"));
     Features {
         snapshots: has_bug_in_row(given, "snapshot"),
-        members: config.is(&JOINT, "on") || config.number(&SIZE).is_some(),
+        members: config.option_is(&JOINT, "on") || config.option_number(&INITIAL_MEMBERS).is_some(),
         reads: has_bug_in_row(given, "read") || affects_reads,
         transfers: has_bug_in_row(given, "transfer"),
         retries,
@@ -220,7 +221,7 @@ fn raft_features(given: &Setup, retries: bool) -> Features {
 /// Whether an injected bug breaks a rule in this row of the rule card, which groups the rules by topic.
 fn has_bug_in_row(setup: &Setup, row: &str) -> bool {
     let rules = setup.profile().rules.iter().filter(|rule| rule.row == row);
-    rules.flat_map(|rule| rule.breakages).any(|bug| injected_bugs(setup).contains(bug))
+    rules.flat_map(|rule| rule.bugs).any(|bug| injected_bugs(setup).contains(bug))
 }
 
 /// The setup with the options and events without which its bugs have no effect.
@@ -241,7 +242,7 @@ fn scenario_for_bugs(given: &Setup, features: Features) -> Result<Scenario, Diag
     // An option to which the user has given another value than its default stays as it is.
     for option in options {
         let name = option_name(option);
-        if name == SIZE.name {
+        if name == INITIAL_MEMBERS.name {
             // The number of members is set later, with the size of the cluster.
             scenario.features.members = true;
         } else if has_default_value(given, name) {
@@ -256,16 +257,16 @@ fn has_default_value(setup: &Setup, name: &str) -> bool {
         .profile()
         .options()
         .iter()
-        .any(|option| option.name == name && setup.config.is(option, option.default_value()))
+        .any(|option| option.name == name && setup.config.option_is(option, option.default_value()))
 }
 
 /// The options of the known counterexamples in which a bug violates a guarantee.
 fn needed_options(profile: &Profile, bug: &InjectedBug) -> Vec<&'static str> {
     let mut options = Vec::new();
     for counterexample in profile.counterexamples_of(bug) {
-        if matches!(counterexample.damage, BugEffect::Guarantee(_)) {
+        if matches!(counterexample.effect, BugEffect::Violates(_)) {
             // Its command-line arguments are pairs such as `("option", "joint=on")`.
-            let arguments = counterexample.within.iter();
+            let arguments = counterexample.bounds.iter();
             options.extend(arguments.filter(|(name, _)| *name == "option").map(|(_, option)| *option));
         }
     }
@@ -277,14 +278,14 @@ fn needed_options(profile: &Profile, bug: &InjectedBug) -> Vec<&'static str> {
 fn has_no_known_harm(profile: &Profile, bug: &InjectedBug) -> bool {
     let mut counterexamples = profile.counterexamples_of(bug);
     counterexamples.all(
-        |example| matches!(example.damage, BugEffect::Guarantee(id) if is_helper(id) && id != "log_matching"),
+        |example| matches!(example.effect, BugEffect::Violates(id) if is_helper(id) && id != "log_matching"),
     )
 }
 
 /// The sizes in which a scenario is tried. `nodes` is the size that the user has asked for, if any.
 fn sizes_of_scenario(scenario: &Scenario, nodes: Option<u8>) -> Vec<Size> {
     if nodes.is_none()
-        && let Some(acceptors) = scenario.setup.config.number(&ACCEPTORS)
+        && let Some(acceptors) = scenario.setup.config.option_number(&ACCEPTOR_COUNT)
     {
         return sizes_with_acceptors(&scenario.setup, acceptors.min(MAX_NODES.into()) as u8);
     }
@@ -295,7 +296,11 @@ fn sizes_of_scenario(scenario: &Scenario, nodes: Option<u8>) -> Vec<Size> {
         };
     }
 
-    let members = scenario.setup.config.number(&SIZE).map(|members| members.min(MAX_NODES.into()) as u8);
+    let members = scenario
+        .setup
+        .config
+        .option_number(&INITIAL_MEMBERS)
+        .map(|members| members.min(MAX_NODES.into()) as u8);
     match (nodes, members) {
         (Some(nodes), Some(members)) => vec![Size::with_members(nodes, members)],
         (Some(nodes), None) => {
@@ -314,13 +319,16 @@ fn sizes_of_scenario(scenario: &Scenario, nodes: Option<u8>) -> Vec<Size> {
 /// The given acceptors with the usual proposers, and more acceptors if the known counterexample of a bug has more.
 fn sizes_with_acceptors(setup: &Setup, acceptors: u8) -> Vec<Size> {
     let examples = injected_bugs(setup).iter().flat_map(|bug| setup.profile().counterexamples_of(bug));
-    let arguments = examples.flat_map(|example| example.within);
+    let arguments = examples.flat_map(|example| example.bounds);
     let known_counts =
         arguments.filter(|(name, _)| *name == "nodes").filter_map(|(_, count)| count.parse().ok());
     let needed = known_counts.fold(acceptors, u8::max);
 
-    let size =
-        |count| Size { nodes: roles::usual_size(count), members: Some(count), weight: ONLY_SIZE_WEIGHT };
+    let size = |count| Size {
+        nodes: roles::default_cluster_size(count),
+        members: Some(count),
+        weight: ONLY_SIZE_WEIGHT,
+    };
     distinct([size(acceptors), size(needed)])
 }
 
@@ -344,8 +352,11 @@ pub fn untried(variants: &[Variant]) -> Vec<UiText> {
         ("what-if.untried-links", true),
         ("what-if.untried-disks", true),
         ("what-if.untried-retries", !tried.retries),
-        ("what-if.untried-reads", !tried.reads && !profile.reads.is_empty()),
-        ("what-if.untried-lease-reads", is_raft(setup) && tried.reads && setup.config.is(&LEASE, "on")),
+        ("what-if.untried-reads", !tried.reads && !profile.read_modes.is_empty()),
+        (
+            "what-if.untried-lease-reads",
+            is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on"),
+        ),
         ("what-if.untried-snapshots", is_raft(setup) && !tried.snapshots),
         ("what-if.untried-members", is_raft(setup) && !tried.members),
         ("what-if.untried-transfers", is_raft(setup) && !tried.transfers),

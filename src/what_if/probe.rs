@@ -6,7 +6,7 @@
 
 use super::run::Run;
 use crate::model::{Ballot, Datum, NodeId};
-use crate::protocol::paxos::ballots;
+use crate::protocol::paxos::paxos_record;
 
 /// Extends a run by late messages, if they lead to a new decision.
 pub async fn late_decision(run: &mut Run) {
@@ -27,7 +27,7 @@ pub async fn late_decision(run: &mut Run) {
 
 /// The number of different values that have been decided.
 fn decision_count(run: &Run) -> usize {
-    ballots(run.sim.safety()).decided.len()
+    paxos_record(run.sim.safety()).decided.len()
 }
 
 /// Delivers a proposal that the acceptor must reject, and then its newest acceptance of any ballot.
@@ -56,5 +56,5 @@ fn has_promised_above(run: &Run, acceptor: NodeId, ballot: Ballot) -> bool {
 fn newest_message(run: &Run, kind: &str, from: NodeId, to: NodeId) -> Option<usize> {
     run.messages
         .iter()
-        .rposition(|message| message.kind.trace == kind && message.from == from && message.to == to)
+        .rposition(|message| message.kind.trace_name == kind && message.from == from && message.to == to)
 }

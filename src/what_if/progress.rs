@@ -8,8 +8,8 @@
 //! gets stuck without the change is a *baseline* failure, which is reported only until a better one is found.
 
 use super::corpus::Corpus;
-use super::finding::{self, Finding};
-use super::lanes::Lanes;
+use super::finding::{self, FailingRun};
+use super::lanes::RoundRobin;
 use super::plan::{Features, VariantRun};
 use super::recovery::{self, Outcome};
 use super::run::Run;
@@ -77,7 +77,7 @@ struct Trials<'a> {
     /// The saved runs of each variant.
     corpora: Vec<Corpus>,
     /// The trials in progress.
-    lanes: Lanes<Trial>,
+    lanes: RoundRobin<Trial>,
     started: u64,
     /// The number of trials to start. It grows when one has to be replaced.
     wanted: u64,
@@ -91,7 +91,7 @@ impl<'a> Trials<'a> {
             rng: Rng::new(!shared.budget.seed),
             weights: shared.variants.iter().map(|variant| variant.weight).collect(),
             corpora: shared.variants.iter().map(|_| Corpus::default()).collect(),
-            lanes: Lanes::new(),
+            lanes: RoundRobin::new(),
             started: 0,
             wanted: shared.budget.trials(),
         }
@@ -103,11 +103,11 @@ impl<'a> Trials<'a> {
 
     /// Starts a trial in a random variant, usually as a branch of a saved run.
     fn start_one(&mut self) {
-        let index = self.rng.weighted(&self.weights);
+        let index = self.rng.weighted_index(&self.weights);
         let variant = &self.shared.variants[index];
         let run = self.corpora[index].branch(&mut self.rng).unwrap_or_else(|| variant.start.clone());
 
-        self.lanes.add(play_trial(index, run, variant.features, self.rng.number()));
+        self.lanes.add(play_trial(index, run, variant.features, self.rng.next_u64()));
         self.started += 1;
     }
 
@@ -133,7 +133,7 @@ async fn play_trial(variant: usize, mut run: Run, features: Features, seed: u64)
     let mut rng = Rng::new(seed);
     let episodes = 1 + rng.below(MAX_EPISODES);
     for _ in 0..episodes {
-        episode::play(&mut run, features, rng.number()).await;
+        episode::play(&mut run, features, rng.next_u64()).await;
     }
     let before_outage = run.clone();
 
@@ -194,7 +194,7 @@ async fn report_stuck_run(shared: &Shared, stuck: VariantRun) -> bool {
     let shrunk = shrink::shrink(&shared.variants, stuck, Goal::Stuck, is_baseline).await;
     let shrunk_variant = &shared.variants[shrunk.variant];
     if let Some(finding) = finding::of_stuck_run(shared, shrunk_variant, shrunk.run).await {
-        shared.report().progress.finding = Some(Arc::new(Finding { is_baseline, ..finding }));
+        shared.report().progress.finding = Some(Arc::new(FailingRun { is_baseline, ..finding }));
     }
 
     // If there is a change, the search continues until a run is stuck because of it.

@@ -1,6 +1,6 @@
 //! Gives a cluster every chance to complete a request: no message is lost, none overtakes another, and only one node
 //! times out at a time. A correct protocol always succeeds under this schedule, if a majority is up and connected. So
-//! a cluster that fails is stuck, and the [`Obstacle`] says where.
+//! a cluster that fails is stuck, and the [`StuckReason`] says where.
 //!
 //! The schedule depends on the protocol: a [`leader`] is elected and gets a request, or each of the [`proposers`] has
 //! a turn, or the [`coordinator`] finishes its transactions and starts a new one. This file has the steps that they
@@ -8,7 +8,7 @@
 //!
 //! A [`Run`] keeps every message that was ever sent. Those that have neither arrived nor been lost are *fresh*.
 
-use super::failure::Obstacle;
+use super::failure::StuckReason;
 use super::run::{Family, Run, SentMessage, paxos_value};
 use crate::model::{Activity, Command, Datum, Entry, Event, NodeId, NodeSet};
 use crate::protocol::raft::Raft;
@@ -32,7 +32,7 @@ const KEY: &str = "y";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     Completed,
-    Stuck(Obstacle),
+    Stuck(StuckReason),
     /// The run says nothing: a guarantee was violated, or the protocol promises no progress with these nodes.
     Undecided,
 }
@@ -70,7 +70,8 @@ pub fn has_quorum(run: &Run, nodes: NodeSet) -> bool {
     let Some(newest) = most_up_to_date(rafts(run, nodes)) else {
         // The protocol is not Raft. Acceptors alone can do nothing.
         let config = run.sim.config();
-        return nodes.is_majority_of(config.acceptors()) && !nodes.among(config.proposers()).is_empty();
+        return nodes.is_majority_of(config.acceptors())
+            && !nodes.intersection(config.proposers()).is_empty();
     };
 
     // A node that has been removed may never campaign, so its log alone does not decide.
@@ -181,7 +182,7 @@ impl Recovery<'_> {
     fn has_applied(&self, node: NodeId) -> bool {
         if let Some(raft) = self.run.raft(node) {
             // The index is 0 if there is no such entry.
-            return raft.applied.last(|entry| self.has_requested(entry)) > 0;
+            return raft.applied.last_index_where(|entry| self.has_requested(entry)) > 0;
         }
 
         match self.run.node(node).field("store") {
@@ -189,7 +190,7 @@ impl Recovery<'_> {
                 let last_write = format!("{KEY}={}", store.get(KEY));
                 self.requests.contains(&last_write.into())
             }
-            _ => self.run.node(node).activity() == Activity::Knows,
+            _ => self.run.node(node).activity() == Activity::Decided,
         }
     }
 
@@ -199,7 +200,7 @@ impl Recovery<'_> {
 
     /// Whether the client of the last request has its reply.
     fn is_confirmed(&self) -> bool {
-        let last = self.run.sim.clients().newest().next();
+        let last = self.run.sim.clients().newest_first().next();
         !self.requests.is_empty() && last.is_some_and(|(_, request)| request.reply().is_some())
     }
 }

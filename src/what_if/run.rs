@@ -10,11 +10,11 @@ use super::failure::{Failure, Harm};
 use super::harm;
 use super::transfers::Transfers;
 use crate::model::{
-    Activity, AnyEnvelope, Command, Event, Log, MessageId, MessageKind, NodeFacts, NodeId, NodeSet, Profile,
-    Program, ProgramError, Reason, Timer, UiText,
+    Activity, AnyEnvelope, Command, Event, ExternalProgram, Log, MessageId, MessageKind, NodeFacts, NodeId,
+    NodeSet, Profile, ProgramError, Reason, Timer, UiText,
 };
 use crate::protocol::raft::Raft;
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 use crate::sim::{Simulation, Step};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -27,7 +27,7 @@ pub struct Context {
     /// Whether clients send a request again when they have no reply.
     pub has_retries: bool,
     /// The external server that runs some or all nodes, if there is one.
-    pub server: Option<Arc<dyn Program>>,
+    pub server: Option<Arc<dyn ExternalProgram>>,
     /// The first error of that server in any run.
     pub error: OnceLock<UiText>,
     /// The first error about a message that no node can send. It ends only its own run, and the search continues.
@@ -54,8 +54,8 @@ impl Context {
             return false;
         }
 
-        let asks_server = matches!(step.event, Event::Deliver(_) | Event::Fire(..) | Event::Request(..));
-        if asks_server && server.runs(node) {
+        let asks_server = matches!(step.event, Event::Deliver(_) | Event::Timeout(..) | Event::Request(..));
+        if asks_server && server.runs_node(node) {
             self.has_responded.store(true, Ordering::Relaxed);
             self.handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
         }
@@ -174,7 +174,7 @@ impl Clone for Run {
 impl Run {
     /// Starts a run in this state. Its messages in flight can arrive, unless they are held.
     pub fn new(from: &dyn Simulation, context: &Arc<Context>) -> Run {
-        let flights = from.flights().into_iter().filter(|flight| !flight.held);
+        let flights = from.messages_in_flight().into_iter().filter(|flight| !flight.held);
         // No event of this run has sent these messages, so they are attributed to its first.
         let first_event = 0;
         let mut messages: Vec<SentMessage> =
@@ -183,8 +183,8 @@ impl Run {
         messages.dedup_by_key(|message| message.id);
 
         let family = Family::of(from.profile());
-        let nodes: Vec<NodeFacts> = from.config().all().map(|node| from.node(node)).collect();
-        let sees_all_transfers = family == Family::TwoPhaseCommit && from.step() == 0;
+        let nodes: Vec<NodeFacts> = from.config().node_ids().map(|node| from.node(node)).collect();
+        let sees_all_transfers = family == Family::TwoPhaseCommit && from.step_count() == 0;
         let transfers = if sees_all_transfers { Some(Transfers::new(&nodes)) } else { None };
 
         Run {
@@ -213,7 +213,7 @@ impl Run {
 
         // An external server can work on the request while other runs take their steps.
         self.sim.prefetch(&event);
-        pause().await;
+        yield_now().await;
 
         let Ok(step) = self.sim.apply(&event, self.sim.time()) else { return false };
         self.is_valid = self.context.observe(&step, &*self.sim);
@@ -231,7 +231,7 @@ impl Run {
         self.events.push(event);
         self.messages.extend(step.sent.iter().map(|envelope| SentMessage::new(&**envelope, cause)));
 
-        if let Some((_, after)) = &step.change {
+        if let Some((_, after)) = &step.before_and_after {
             self.nodes[after.id.index()] = after.clone();
         }
         if self.family == Family::Raft {
@@ -241,11 +241,11 @@ impl Run {
 
     /// Remembers a step in which a follower changed its log and replied to the leader.
     fn record_acknowledgment(&mut self, step: &Step) {
-        let Some((before, after)) = &step.change else { return };
+        let Some((before, after)) = &step.before_and_after else { return };
         let Some(request) = step.message() else { return };
 
-        let log = &after.of::<Raft>().disk.log;
-        let has_log_changed = *log != before.of::<Raft>().disk.log;
+        let log = &after.state_as::<Raft>().disk.log;
+        let has_log_changed = *log != before.state_as::<Raft>().disk.log;
         let only_replies = matches!(&step.sent[..], [reply] if reply.to() == request.from());
         if has_log_changed && only_replies {
             self.acknowledgments.push(Acknowledgment { leader: request.from(), log: log.clone() });
@@ -257,7 +257,7 @@ impl Run {
         if let Some(harm) = self.find_harm(step) {
             return Some(Failure::Violation(harm));
         }
-        if self.sim.clients().contradiction().is_some() {
+        if self.sim.clients().violation().is_some() {
             return Some(Failure::NotLinearizable(self.sim.clients().clone()));
         }
 
@@ -275,7 +275,7 @@ impl Run {
         let outcome_harm = match self.family {
             Family::Paxos => harm::of_decision(history),
             Family::MultiPaxos => harm::of_slots(history),
-            Family::TwoPhaseCommit => self.transfers.as_mut()?.judge(step, &self.nodes, clients),
+            Family::TwoPhaseCommit => self.transfers.as_mut()?.record(step, &self.nodes, clients),
             Family::Raft if self.context.has_retries => harm::of_retries(self.node(step.node?), clients),
             Family::Raft | Family::PrimaryBackup | Family::Leaderless => None,
         };
@@ -295,8 +295,8 @@ impl Run {
     /// Fires a timer, and returns whether that was possible. If an injected bug lets the timer pick a node, it picks the
     /// one that it belongs to.
     pub async fn fire(&mut self, node: NodeId, timer: &'static Timer) -> bool {
-        let choice = if self.sim.choices(timer).contains(node) { Some(node) } else { None };
-        self.apply(Event::Fire(node, timer, choice)).await
+        let choice = if self.sim.timeout_choices(timer).contains(node) { Some(node) } else { None };
+        self.apply(Event::Timeout(node, timer, choice)).await
     }
 
     /// Gives up all messages in flight as lost.
@@ -327,7 +327,7 @@ impl Run {
         let mut misled = NodeSet::default();
         for Acknowledgment { leader, log } in &self.acknowledgments {
             if let Some(raft) = self.raft(*leader)
-                && raft.disk.log.common(log) < log.last_index()
+                && raft.disk.log.common_prefix_len(log) < log.last_index()
             {
                 misled.insert(*leader);
             }
@@ -345,7 +345,7 @@ impl Run {
 
     /// Whether a node believes that it leads. In Paxos, that means that it has finished phase 1.
     pub fn leads(&self, id: NodeId) -> bool {
-        self.node(id).activity() == Activity::Leads
+        self.node(id).activity() == Activity::Leading
     }
 
     pub fn leaders(&self) -> Vec<NodeId> {

@@ -11,15 +11,15 @@
 //! - The violation of a *helper* invariant harms no client. It is only noted in the report.
 
 use super::corpus::{Corpus, MAX_EVENTS};
-use super::finding::{self, Finding};
+use super::finding::{self, FailingRun};
 use super::harm::is_helper;
-use super::lanes::Lanes;
+use super::lanes::RoundRobin;
 use super::plan::VariantRun;
 use super::run::Run;
 use super::shrink::{self, Goal};
 use super::{Shared, episode};
 use crate::sim::rng::Rng;
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 use std::sync::Arc;
 
 /// The first steps go to the smallest clusters, in which most failures show, but at most half of all steps.
@@ -66,7 +66,7 @@ pub async fn search(shared: Arc<Shared>) {
 
     // The test of progress may still come across a violation, so wait until it ends.
     while violation.is_none() && !explorer.has_final_answer && !shared.report().progress.is_final {
-        pause().await;
+        yield_now().await;
     }
     let stray_violation = shared.stray_violation().take();
 
@@ -102,7 +102,7 @@ async fn shrink_and_report(shared: &Shared, violation: VariantRun) -> usize {
 fn report_violation(shared: &Shared, violation: &VariantRun, is_baseline: bool) {
     let variant = &shared.variants[violation.variant];
     if let Some(finding) = finding::of_violation(shared, variant, &violation.run) {
-        shared.report().safety.finding = Some(Arc::new(Finding { is_baseline, ..finding }));
+        shared.report().safety.finding = Some(Arc::new(FailingRun { is_baseline, ..finding }));
     }
 }
 
@@ -120,7 +120,7 @@ struct Explorer<'a> {
     /// The saved runs of each variant.
     corpora: Vec<Corpus>,
     /// The runs that are in the middle of an episode.
-    lanes: Lanes<VariantRun>,
+    lanes: RoundRobin<VariantRun>,
     /// Whether a baseline failure was reported for a setup without a change, so that nothing better can be found.
     has_final_answer: bool,
 }
@@ -132,7 +132,7 @@ impl<'a> Explorer<'a> {
             shared,
             rng: Rng::new(shared.budget.seed),
             corpora,
-            lanes: Lanes::new(),
+            lanes: RoundRobin::new(),
             has_final_answer: false,
         }
     }
@@ -200,7 +200,7 @@ impl<'a> Explorer<'a> {
         let variants = &self.shared.variants;
         let scope = if self.is_focused_on_smallest() { Scope::SmallestClusters } else { scope };
         let weights: Vec<usize> = (0..variants.len()).map(|variant| self.weight(variant, scope)).collect();
-        let variant = self.rng.weighted(&weights);
+        let variant = self.rng.weighted_index(&weights);
 
         let branch = self.corpora[variant].branch(&mut self.rng);
         self.start_episode(variant, branch.unwrap_or_else(|| variants[variant].start.clone()));
@@ -233,7 +233,7 @@ impl<'a> Explorer<'a> {
 
     fn start_episode(&mut self, variant: usize, mut run: Run) {
         let features = self.shared.variants[variant].features;
-        let seed = self.rng.number();
+        let seed = self.rng.next_u64();
         self.lanes.add(async move {
             episode::play(&mut run, features, seed).await;
             VariantRun { variant, run }

@@ -10,8 +10,8 @@ use super::run::{Family, Run};
 use super::warnings::Warnings;
 use crate::model::{Activity, Datum, NodeFacts, NodeId};
 use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::paxos::{Paxos, ballots};
-use crate::protocol::raft::{Raft, terms};
+use crate::protocol::paxos::{Paxos, paxos_record};
+use crate::protocol::raft::{Raft, raft_record};
 use siphasher::sip::SipHasher13;
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
@@ -54,8 +54,8 @@ pub struct Knowledge {
 /// The hash of the shape at the end of a run.
 pub fn hash(run: &Run, warnings: Warnings) -> u64 {
     let committed = match run.family {
-        Family::Raft => terms(run.sim.safety()).committed.last_index(),
-        Family::Paxos => ballots(run.sim.safety()).decided.len() as u64,
+        Family::Raft => raft_record(run.sim.safety()).longest_applied.last_index(),
+        Family::Paxos => paxos_record(run.sim.safety()).decided.len() as u64,
         Family::MultiPaxos | Family::PrimaryBackup | Family::TwoPhaseCommit | Family::Leaderless => 0,
     };
 
@@ -81,7 +81,7 @@ fn node_shapes(run: &Run) -> Vec<NodeShape> {
         }
         shapes.push(NodeShape {
             is_newest_leader: newest_leader == Some(node.id),
-            knows_decision: node.activity() == Activity::Knows,
+            knows_decision: node.activity() == Activity::Decided,
             is_misled: misled.contains(node.id),
             is_proposing: run.family == Family::Paxos && run.leads(node.id),
             items,
@@ -117,7 +117,7 @@ fn stored_items(run: &Run, node: &NodeFacts) -> Vec<Item> {
     let mut items = stored_values(run, node);
     if run.family.has_proposers() {
         let epoch = match node.field("promised") {
-            Some(Datum::Ballot(ballot)) => ballot.key(),
+            Some(Datum::Ballot(ballot)) => ballot.to_key(),
             _ => 0,
         };
         items.push(Item { epoch, details: 0 });
@@ -128,11 +128,11 @@ fn stored_items(run: &Run, node: &NodeFacts) -> Vec<Item> {
 /// A node's entries or accepted values.
 fn stored_values(run: &Run, node: &NodeFacts) -> Vec<Item> {
     match run.family {
-        Family::Raft => raft_entries(node.of()),
-        Family::Paxos => accepted_value(run, node.of()).into_iter().collect(),
+        Family::Raft => raft_entries(node.state_as()),
+        Family::Paxos => accepted_value(run, node.state_as()).into_iter().collect(),
         Family::MultiPaxos => {
-            let slots = node.of::<MultiPaxos>().accepted().iter();
-            slots.map(|(slot, (ballot, _))| Item { epoch: ballot.key(), details: *slot }).collect()
+            let slots = node.state_as::<MultiPaxos>().accepted().iter();
+            slots.map(|(slot, (ballot, _))| Item { epoch: ballot.to_key(), details: *slot }).collect()
         }
         // In the other protocols, the whole disk counts as one item.
         Family::PrimaryBackup | Family::TwoPhaseCommit | Family::Leaderless => {
@@ -146,7 +146,7 @@ fn raft_entries(raft: &Raft) -> Vec<Item> {
     let members = &raft.extensions.members;
     let mut items = Vec::new();
     for (index, entry) in raft.disk.log.entries() {
-        let voters = if index == members.index { members.voters.len() } else { 0 };
+        let voters = if index == members.entry_index { members.voters.len() } else { 0 };
         let is_compacted = index <= raft.disk.snapshot_index();
         items.push(Item { epoch: entry.term, details: pack(voters, is_compacted) });
     }
@@ -157,16 +157,16 @@ fn raft_entries(raft: &Raft) -> Vec<Item> {
 fn accepted_value(run: &Run, paxos: &Paxos) -> Option<Item> {
     let (ballot, value) = paxos.accepted()?;
     let history = run.sim.safety();
-    let is_chosen = ballots(history).chosen.contains(value);
+    let is_chosen = paxos_record(history).chosen.contains(value);
 
     // The number of copies serves to tell values apart, so it is left out if there is only one value.
     let copies = if history.requested().len() > 1 {
-        let proposals = run.nodes.iter().filter_map(|node| node.of::<Paxos>().accepted());
+        let proposals = run.nodes.iter().filter_map(|node| node.state_as::<Paxos>().accepted());
         proposals.filter(|(_, other)| other == value).count()
     } else {
         0
     };
-    Some(Item { epoch: ballot.key(), details: pack(copies, is_chosen) })
+    Some(Item { epoch: ballot.to_key(), details: pack(copies, is_chosen) })
 }
 
 fn hash_disk(node: &NodeFacts) -> u64 {

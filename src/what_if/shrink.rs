@@ -349,8 +349,8 @@ fn rename_node(node: NodeId, kept: NodeSet) -> Option<NodeId> {
 fn rename_event(event: &Event, kept: NodeSet, smaller: &Run) -> Option<Event> {
     let node = rename_node(event.node()?, kept)?;
     let renamed = match event {
-        Event::Fire(_, timer, choice) => {
-            Event::Fire(node, timer, choice.and_then(|chosen| rename_node(chosen, kept)))
+        Event::Timeout(_, timer, choice) => {
+            Event::Timeout(node, timer, choice.and_then(|chosen| rename_node(chosen, kept)))
         }
         // A transaction names all participants, so it is built again with the same amount.
         Event::Request(_, command) if smaller.family == Family::TwoPhaseCommit => {
@@ -359,13 +359,13 @@ fn rename_event(event: &Event, kept: NodeSet, smaller: &Run) -> Option<Event> {
         }
         Event::Request(_, command) => Event::Request(node, command.clone()),
         Event::Read(_, key, mode) => Event::Read(node, key.clone(), mode),
-        Event::Again(number, _) => Event::Again(*number, node),
+        Event::Retry(number, _) => Event::Retry(*number, node),
         Event::Crash(_) => Event::Crash(node),
         Event::Restart(_) => Event::Restart(node),
-        Event::Order(_, AdminCommand::Transfer(successor)) => {
-            Event::Order(node, AdminCommand::Transfer(rename_node(*successor, kept)?))
+        Event::Admin(_, AdminCommand::TransferLeadership(successor)) => {
+            Event::Admin(node, AdminCommand::TransferLeadership(rename_node(*successor, kept)?))
         }
-        Event::Order(_, command) => Event::Order(node, *command),
+        Event::Admin(_, command) => Event::Admin(node, *command),
         // Generated runs contain no other events at nodes.
         _ => return None,
     };

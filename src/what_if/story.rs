@@ -7,9 +7,9 @@
 //! Some actions are mere *choices*, in which correct servers differ too, such as how many entries to send at once.
 
 use super::actions::{self, Action, FieldDifference, Weight};
-use super::finding::Finding;
+use super::finding::FailingRun;
 use super::run::Family;
-use crate::model::rule::{EXPECTED, RECORDED};
+use crate::model::rule::{EXPECTED_RULE_TEXT, RECORDED_VIOLATION};
 use crate::model::{Datum, Diagnostic, Event, NodeFacts, Reason, UiText};
 use crate::protocol::paxos::Paxos;
 use crate::protocol::paxos::roles::Role;
@@ -17,9 +17,9 @@ use crate::protocol::raft::Raft;
 use crate::sim::{Simulation, Step};
 
 /// A failing run, prepared for a report.
-pub(crate) struct Story {
+pub(crate) struct AnnotatedRun {
     /// One scene for each event.
-    pub scenes: Vec<Scene>,
+    pub scenes: Vec<AnnotatedStep>,
     /// The number of the first step in which the change acts.
     pub first_change: Option<u64>,
     /// The nodes after the last event.
@@ -27,7 +27,7 @@ pub(crate) struct Story {
 }
 
 /// One step of a story.
-pub(crate) struct Scene {
+pub(crate) struct AnnotatedStep {
     pub step: Step,
     /// What a server did, if the rules of the unchanged node do not describe it.
     pub actions: Option<Vec<Action>>,
@@ -61,31 +61,31 @@ impl Difference {
     }
 }
 
-impl Story {
+impl AnnotatedRun {
     /// Replays a finding.
-    pub fn of(finding: &Finding) -> Result<Story, Diagnostic> {
+    pub fn of(finding: &FailingRun) -> Result<AnnotatedRun, Diagnostic> {
         let mut sim = finding.setup.start()?;
         let mut scenes = Vec::new();
         for event in &finding.events {
-            scenes.push(Scene::play(&mut *sim, event, finding)?);
+            scenes.push(AnnotatedStep::play(&mut *sim, event, finding)?);
         }
         drop_harmless_choices(&mut scenes);
 
         // Correct servers keep different records too, so these are shown only if nothing else explains the run.
-        if !finding.is_baseline && !scenes.iter().any(Scene::shows_change) {
+        if !finding.is_baseline && !scenes.iter().any(AnnotatedStep::shows_change) {
             let family = Family::of(sim.profile());
             scenes.iter_mut().for_each(|scene| scene.reveal_records(family));
         }
 
         let first_changed_scene = scenes.iter().find(|scene| scene.shows_change());
         let first_change = first_changed_scene.map(|scene| scene.step.number);
-        Ok(Story { scenes, first_change, nodes: sim.facts().nodes })
+        Ok(AnnotatedRun { scenes, first_change, nodes: sim.facts().nodes })
     }
 }
 
 /// Removes the differences that are mere choices, which correct servers make too. They stay only if they may be the
 /// change: nothing else differs in their step, and either that step breaks a rule or no step has a clearer difference.
-fn drop_harmless_choices(scenes: &mut [Scene]) {
+fn drop_harmless_choices(scenes: &mut [AnnotatedStep]) {
     let has_clear_change =
         scenes.iter().any(|scene| scene.difference.is_more_than_choice() || scene.has_bug());
 
@@ -98,18 +98,23 @@ fn drop_harmless_choices(scenes: &mut [Scene]) {
     }
 }
 
-impl Scene {
+impl AnnotatedStep {
     /// Applies an event. If an external server handles it, compares its step with the unchanged node's.
-    fn play(sim: &mut dyn Simulation, event: &Event, finding: &Finding) -> Result<Scene, Diagnostic> {
+    fn play(
+        sim: &mut dyn Simulation,
+        event: &Event,
+        finding: &FailingRun,
+    ) -> Result<AnnotatedStep, Diagnostic> {
         let mut unchanged = sim.fork();
         unchanged.set_program(None);
 
         let step = sim.apply(event, 0).map_err(Diagnostic::new)?;
-        let mut scene = Scene { step, actions: None, difference: Difference::default(), unseen: None };
+        let mut scene =
+            AnnotatedStep { step, actions: None, difference: Difference::default(), unseen: None };
 
         if let Some(server) = &finding.setup.program
             && let Some(node) = scene.step.node
-            && server.runs(node)
+            && server.runs_node(node)
             && !scene.has_bug()
         {
             let unchanged_step = unchanged.apply(event, 0).map_err(Diagnostic::new)?;
@@ -153,7 +158,7 @@ impl Scene {
         }
 
         // The step's own reasons describe it, unless they only say what a correct node would have done.
-        let has_departed = self.step.reasons.iter().any(|reason| reason.text_name() == EXPECTED);
+        let has_departed = self.step.reasons.iter().any(|reason| reason.text_name() == EXPECTED_RULE_TEXT);
         let is_restart = matches!(self.step.event, Event::Restart(_));
         if has_departed || is_restart || !self.difference.is_empty() {
             self.actions = Some(actual);
@@ -176,8 +181,8 @@ impl Scene {
 
     /// Whether an injected bug acts in this step.
     fn has_bug(&self) -> bool {
-        // `RECORDED` is no injected bug. It marks a rule that an external server has broken.
-        self.step.reasons.iter().filter_map(Reason::bug).any(|bug| *bug != RECORDED)
+        // `RECORDED_VIOLATION` is no injected bug. It marks a rule that an external server has broken.
+        self.step.reasons.iter().filter_map(Reason::bug).any(|bug| *bug != RECORDED_VIOLATION)
     }
 
     /// Whether a server does something that the protocol does not allow.
@@ -197,12 +202,12 @@ fn without(actions: &[Action], excluded: &[Action]) -> Vec<Action> {
 pub(crate) fn stored_state(node: &NodeFacts) -> UiText {
     let mut text = match Family::of(node.profile) {
         Family::Raft => {
-            let entries = actions::format_entries(&node.of::<Raft>().disk.log, 0);
+            let entries = actions::format_entries(&node.state_as::<Raft>().disk.log, 0);
             let entries = if entries.is_empty() { None } else { Some(entries) };
             UiText::plain("what-if.state-raft").with("entries", entries)
         }
         Family::Paxos if Role::of(node) == Role::Proposer => UiText::plain("what-if.state-proposer"),
-        Family::Paxos => match node.of::<Paxos>().accepted() {
+        Family::Paxos => match node.state_as::<Paxos>().accepted() {
             Some(_) => UiText::plain("what-if.state-paxos"),
             None => UiText::plain("what-if.state-paxos-empty"),
         },

@@ -10,7 +10,7 @@
 
 use super::failure::Harm;
 use crate::model::{Clients, Datum, Event, NodeFacts, NodeId, NodeSet, UiText};
-use crate::protocol::two_phase_commit::{Server, TransactionState, coordinator};
+use crate::protocol::two_phase_commit::{TransactionState, TwoPhaseCommit, coordinator};
 use crate::sim::Step;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -58,9 +58,9 @@ impl Transfers {
     }
 
     /// Records a step, and returns the harm that it does. `nodes` and `clients` are those after it.
-    pub fn judge(&mut self, step: &Step, nodes: &[NodeFacts], clients: &Clients) -> Option<Harm> {
+    pub fn record(&mut self, step: &Step, nodes: &[NodeFacts], clients: &Clients) -> Option<Harm> {
         if let Event::Request(_, command) = &step.event {
-            let changes = coordinator::changes(command, nodes.len() as u8).unwrap_or_default();
+            let changes = coordinator::parse_balance_changes(command, nodes.len() as u8).unwrap_or_default();
             self.requested.push(Transfer::new(clients.len(), changes));
         }
         for transfer in &mut self.requested {
@@ -79,7 +79,7 @@ impl Transfers {
 
     /// The harm if a participant's balance is not the result of its committed transfers, or that result is negative.
     fn wrong_balance(&self, node: &NodeFacts) -> Option<Harm> {
-        if node.of::<Server>().coordinates() {
+        if node.state_as::<TwoPhaseCommit>().is_coordinator() {
             return None;
         }
 
@@ -107,7 +107,7 @@ impl Transfers {
 }
 
 fn balance(node: &NodeFacts) -> i64 {
-    node.of::<Server>().balance()
+    node.state_as::<TwoPhaseCommit>().balance()
 }
 
 impl Transfer {
@@ -123,10 +123,10 @@ impl Transfer {
 
     /// Notes which participants a step asks or informs about this transfer, and whether one commits it.
     fn record(&mut self, step: &Step) {
-        let Some((before, after)) = &step.change else { return };
+        let Some((before, after)) = &step.before_and_after else { return };
         let number = Some(Datum::from(self.number));
         for message in &step.sent {
-            if message.kind().trace == "prepare" && message.field("transaction") == number {
+            if message.kind().trace_name == "prepare" && message.field("transaction") == number {
                 self.asked.insert(message.to());
             }
         }
@@ -138,18 +138,20 @@ impl Transfer {
         }
 
         // A participant may commit without keeping a record, and then only its balance shows it.
-        let is_applied = received.is_some_and(|message| message.kind().trace == "commit")
+        let is_applied = received.is_some_and(|message| message.kind().trace_name == "commit")
             && balance(after) == balance(before) + change;
-        if is_applied || after.of::<Server>().state_of(self.number) == Some(TransactionState::Commit) {
+        if is_applied
+            || after.state_as::<TwoPhaseCommit>().state_of(self.number) == Some(TransactionState::Commit)
+        {
             self.committed.insert(after.id);
         }
     }
 
     /// Where a participant stands, by its own record or else by what was observed of it.
     fn standing(&self, node: &NodeFacts) -> Standing {
-        let record = node.of::<Server>().state_of(self.number);
+        let record = node.state_as::<TwoPhaseCommit>().state_of(self.number);
         match record {
-            Some(TransactionState::Yes(_)) => return Standing::InDoubt,
+            Some(TransactionState::VotedYes(_)) => return Standing::InDoubt,
             Some(TransactionState::Commit) => return Standing::Committed,
             // Any other record means that the node has not committed, unless it was seen to.
             _ => {}

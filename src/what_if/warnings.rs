@@ -5,8 +5,8 @@
 
 use super::run::{Family, Run};
 use crate::model::{Ballot, NodeFacts, NodeId, NodeSet};
-use crate::protocol::paxos::{Paxos, ballots};
-use crate::protocol::raft::{Raft, terms};
+use crate::protocol::paxos::{Paxos, paxos_record};
+use crate::protocol::raft::{Raft, raft_record};
 
 /// The invariants of the unchanged protocol that do not hold at the end of a run.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
@@ -47,13 +47,13 @@ fn lacks_commit(run: &Run, node: &NodeFacts) -> bool {
     let history = run.sim.safety();
     match run.family {
         Family::Raft => {
-            let committed = &terms(history).committed;
-            committed.common(&node.of::<Raft>().disk.log) < committed.last_index()
+            let committed = &raft_record(history).longest_applied;
+            committed.common_prefix_len(&node.state_as::<Raft>().disk.log) < committed.last_index()
         }
         Family::Paxos => {
-            let ballots = ballots(history);
+            let ballots = paxos_record(history);
             let Some(settled) = ballots.decided.first().or(ballots.chosen.first()) else { return false };
-            node.of::<Paxos>().accepted().is_none_or(|(_, value)| value != settled)
+            node.state_as::<Paxos>().accepted().is_none_or(|(_, value)| value != settled)
         }
         Family::MultiPaxos | Family::PrimaryBackup | Family::TwoPhaseCommit | Family::Leaderless => false,
     }
@@ -69,7 +69,7 @@ fn can_win(run: &Run, node: NodeId) -> bool {
     if let Some(candidate) = run.raft(node) {
         // The term of the request plays no part in comparing logs.
         let request = candidate.vote_request(0);
-        let voters = rafts(run).filter(|voter| !voter.is_ahead_of(&request)).map(|voter| voter.id);
+        let voters = rafts(run).filter(|voter| !voter.has_newer_log_than(&request)).map(|voter| voter.id);
         return candidate.can_campaign() && candidate.extensions.members.is_quorum(voters.collect());
     }
 
@@ -80,14 +80,16 @@ fn can_win(run: &Run, node: NodeId) -> bool {
 }
 
 fn accepted_ballot(run: &Run, node: NodeId) -> Option<Ballot> {
-    run.node(node).of::<Paxos>().accepted().map(|(ballot, _)| *ballot)
+    run.node(node).state_as::<Paxos>().accepted().map(|(ballot, _)| *ballot)
 }
 
 /// Whether a leader's matchIndex for some follower is beyond the entries that the two have in common.
 fn overestimates_copies(run: &Run, leader: &Raft) -> bool {
     // A node in a later term may have lost the entries to a newer leader, which is correct.
     let mut followers = rafts(run).filter(|follower| follower.term() <= leader.term());
-    followers.any(|follower| leader.match_index.get(follower.id) > leader.disk.log.common(&follower.disk.log))
+    followers.any(|follower| {
+        leader.match_index.get(follower.id) > leader.disk.log.common_prefix_len(&follower.disk.log)
+    })
 }
 
 fn has_falling_terms(raft: &Raft) -> bool {

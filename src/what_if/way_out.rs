@@ -14,7 +14,7 @@ use std::sync::Arc;
 /// that meets the goal.
 pub(crate) fn way_out(from: &dyn Simulation, goal: impl Fn(&Facts) -> bool) -> Option<Vec<Event>> {
     let facts = from.facts();
-    let mut groups: Vec<NodeSet> = distinct(facts.config.all().map(|node| facts.connected_to(node)));
+    let mut groups: Vec<NodeSet> = distinct(facts.config.node_ids().map(|node| facts.connected_to(node)));
     groups.sort_by_key(|group| Reverse(group.len()));
 
     for group in groups {
@@ -30,7 +30,7 @@ pub(crate) fn way_out(from: &dyn Simulation, goal: impl Fn(&Facts) -> bool) -> O
 /// Plays a recovery in a sandbox, and returns its events.
 fn recovery_events(from: &dyn Simulation, group: NodeSet) -> Vec<Event> {
     let mut run = Run::new(from, &Arc::default());
-    tasks::finish(recovery::recover(&mut run, group));
+    tasks::block_on(recovery::recover(&mut run, group));
     run.events
 }
 

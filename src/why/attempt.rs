@@ -5,7 +5,7 @@
 
 use super::inquiry::Inquiry;
 use super::standing::Standing;
-use super::{Findings, Past};
+use super::{CausalHistory, WhyAnswer};
 use crate::model::overview::Tally;
 use crate::model::text::grouped;
 use crate::model::{Event, Facts, NodeId, NodeSet, UiText};
@@ -39,27 +39,27 @@ impl Attempt {
     }
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The campaign that a node began in this step, if it began one.
     pub(super) fn campaign_begun_in(&mut self, step_number: u64) -> Option<Campaign> {
         let step = self.step(step_number)?;
-        let (before, after) = step.change.as_ref()?;
+        let (before, after) = step.before_and_after.as_ref()?;
         Campaign::of(after).filter(|campaign| Campaign::of(before) != Some(*campaign))
     }
 
     /// The attempt that a node began or voted for in the step `joined`, if it did either.
     pub(super) fn attempt_joined_in(&mut self, joined: u64, fired: u64) -> Option<Attempt> {
-        let summary = self.timeline().mark(joined)?;
+        let summary = self.timeline().summary(joined)?;
         let node = summary.node?;
         if let Some(campaign) = self.campaign_begun_in(joined) {
             return Some(Attempt { campaign, owner: node, node, asked: joined, joined, fired });
         }
 
         let request = self.timeline().message(joined)?;
-        let (owner, asked) = (request.from(), request.step());
+        let (owner, asked) = (request.from(), request.sent_in_step());
         let campaign = self.campaign_begun_in(asked)?;
         let facts = self.cluster_after(asked).facts();
-        let exchange = Campaign::tally(facts.node(owner)?, &facts)?.exchange;
+        let exchange = Campaign::tally(facts.node(owner)?, &facts)?.messages;
 
         let has_voted = summary.sent.iter().any(|reply| exchange.is_grant(&**reply, node));
         has_voted.then_some(Attempt { campaign, owner, node, asked, joined, fired })
@@ -74,11 +74,11 @@ impl Past<'_> {
     }
 
     fn is_step_of(&self, node: NodeId, step_number: u64) -> bool {
-        self.timeline().mark(step_number).is_some_and(|summary| summary.node == Some(node))
+        self.timeline().summary(step_number).is_some_and(|summary| summary.node == Some(node))
     }
 
     /// Says that an attempt has elected no leader, and why.
-    pub(super) fn explain_failed_election(&mut self, attempt: &Attempt) -> Findings {
+    pub(super) fn explain_failed_election(&mut self, attempt: &Attempt) -> WhyAnswer {
         let is_own = attempt.node == attempt.owner;
         let key = match attempt.campaign {
             Campaign::PreVote { .. } => "attempt.pre-vote",
@@ -91,18 +91,18 @@ impl Past<'_> {
     }
 
     /// Names the ballot that a retry has replaced, and says what became of it.
-    pub(super) fn explain_previous_ballot(&mut self, attempt: &Attempt) -> Findings {
+    pub(super) fn explain_previous_ballot(&mut self, attempt: &Attempt) -> WhyAnswer {
         self.cite(attempt.text("attempt.previous"), attempt.asked).with(self.explain_outcome(attempt))
     }
 
     /// How far the owner came, and how it stopped if it did so before the timeout.
-    fn explain_outcome(&mut self, attempt: &Attempt) -> Findings {
+    fn explain_outcome(&mut self, attempt: &Attempt) -> WhyAnswer {
         let ended = (attempt.asked + 1..attempt.fired).find(|number| self.ends(attempt, *number));
         let Some(ended) = ended else { return self.explain_shortfall(attempt, attempt.fired - 1) };
 
         let ending = match self.timeline().moment(ended).map(|moment| &moment.event) {
             Some(Event::Crash(_)) => return self.cite(attempt.text("attempt.crashed"), ended),
-            Some(Event::Fire(..)) => self.cite(attempt.text("attempt.timed-out"), ended),
+            Some(Event::Timeout(..)) => self.cite(attempt.text("attempt.timed-out"), ended),
             _ => {
                 let reason = self.explain_step(ended).unwrap_or_default();
                 self.cite(attempt.text("attempt.gave-up"), ended).with(reason)
@@ -113,33 +113,34 @@ impl Past<'_> {
 
     fn ends(&mut self, attempt: &Attempt, step_number: u64) -> bool {
         let step = self.is_step_of(attempt.owner, step_number).then(|| self.step(step_number)).flatten();
-        let change = step.as_ref().and_then(|step| step.change.as_ref());
+        let change = step.as_ref().and_then(|step| step.before_and_after.as_ref());
         change.is_some_and(|(_, after)| Campaign::of(after) != Some(attempt.campaign))
     }
 
     /// What the owner had counted after a step, and where the other voters stood.
-    fn explain_shortfall(&mut self, attempt: &Attempt, step_number: u64) -> Findings {
+    fn explain_shortfall(&mut self, attempt: &Attempt, step_number: u64) -> WhyAnswer {
         let facts = self.cluster_after(step_number).facts();
         let tally = facts.node(attempt.owner).and_then(|owner| Campaign::tally(owner, &facts));
-        let Some(tally) = tally else { return Findings::default() };
+        let Some(tally) = tally else { return WhyAnswer::default() };
         let text = |key| attempt.text(key).with("moment", step_number);
 
-        let mut answer = Findings::default();
+        let mut answer = WhyAnswer::default();
         let rivals = self.split_between(attempt, &tally, &facts);
         answer.add_sentences(rivals.map(|rivals| text("attempt.split").with("names", rivals)));
-        if let Some(count) = tally.past_sentence() {
-            answer.add_sentence(UiText { values: [text("").values, count.values].concat(), ..count });
+        if let Some(count) = tally.past_tense_sentence() {
+            answer
+                .add_sentence(UiText { arguments: [text("").arguments, count.arguments].concat(), ..count });
         }
 
         let mut standings = Vec::new();
         if facts.paused().contains(attempt.owner) {
             standings.push((Standing::Paused.past_key(), attempt.owner));
         }
-        for node in tally.missing().nodes.iter() {
-            let standing = Standing::of(node, &tally.exchange, self, &facts);
+        for node in tally.uncounted_voters().nodes.iter() {
+            let standing = Standing::of(node, &tally.messages, self, &facts);
             let refusal = match standing {
                 Standing::Refused => {
-                    Inquiry { past: self, facts: &facts }.explain_refusal(node, &tally.exchange)
+                    Inquiry { past: self, facts: &facts }.explain_refusal(node, &tally.messages)
                 }
                 _ => None,
             };
@@ -162,7 +163,7 @@ impl Past<'_> {
         let mut supporters: BTreeMap<NodeId, NodeSet> = BTreeMap::new();
         let mut undecided = tally.voters.all().without(facts.down());
         let could_elect = tally.voters.is_quorum(undecided);
-        let summaries = (1..=facts.step).filter_map(|number| self.timeline().mark(number));
+        let summaries = (1..=facts.step).filter_map(|number| self.timeline().summary(number));
         for message in summaries.flat_map(|summary| &summary.sent) {
             if let Some(vote) = candidacy(&**message).filter(|vote| vote.term == term) {
                 supporters.entry(vote.node).or_default().insert(message.from());
@@ -170,7 +171,7 @@ impl Past<'_> {
             }
         }
 
-        let can_win = supporters.values().any(|voters| tally.voters.is_quorum(voters.or(undecided)));
+        let can_win = supporters.values().any(|voters| tally.voters.is_quorum(voters.union(undecided)));
         (could_elect && supporters.len() > 1 && !can_win).then(|| supporters.into_keys().collect())
     }
 }

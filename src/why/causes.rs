@@ -10,8 +10,8 @@
 
 use super::deed::injected_bug;
 use super::past::{about_message, concerns};
-use super::{CausalLink, Past, Place};
-use crate::account::event::Obstacle;
+use super::{CausalHistory, CausalLink, StateLocation};
+use crate::account::event::DropCause;
 use crate::model::{Activity, Datum, NodeId};
 use crate::sim::Step;
 use std::collections::BTreeMap;
@@ -26,12 +26,12 @@ const MAX_TRACED_ENTRIES: usize = 40;
 
 /// A place that an event depended on.
 struct Read {
-    place: Place,
+    place: StateLocation,
     /// Whether the event saw the value from before it. Otherwise it may have seen what it had just written itself.
     is_old_value: bool,
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The direct causes of an event.
     pub fn causes(&mut self, step_number: u64) -> Vec<CausalLink> {
         self.direct_causes(step_number, START, None)
@@ -42,7 +42,7 @@ impl Past<'_> {
         if step_number == START {
             return Vec::new();
         }
-        let last = self.timeline().last().min(step_number.saturating_add(MAX_EFFECT_DISTANCE));
+        let last = self.timeline().last_step_number().min(step_number.saturating_add(MAX_EFFECT_DISTANCE));
         let links = (step_number + 1..=last).flat_map(|later| self.direct_causes(later, step_number, None));
         links.filter(|link| link.cause == step_number).collect()
     }
@@ -84,22 +84,27 @@ impl Past<'_> {
     ) -> Vec<CausalLink> {
         let Some(moment) = self.timeline().moment(step_number) else { return Vec::new() };
         let Some(step) = self.step(step_number) else { return Vec::new() };
-        let route = moment.mark.route;
+        let route = moment.summary.route;
         let mut links = Vec::new();
 
         // 1. The step that sent the message.
         if let Some(message) = step.message()
             && let Some(route) = route
-            && (since..step_number).contains(&route.sent)
+            && (since..step_number).contains(&route.sent_in_step)
         {
             let description = about_message(message);
-            links.push(CausalLink { cause: route.sent, effect: step_number, what: description, place: None });
+            links.push(CausalLink {
+                cause: route.sent_in_step,
+                effect: step_number,
+                description,
+                location: None,
+            });
         }
 
         // 2. The places that the step depended on. A message that could not arrive depended on the outage.
         let mut reads = places_read(&step, passed_on);
-        if step.lost.is_some()
-            && Obstacle::of(&step) != Some(Obstacle::LossyNetwork)
+        if step.loss_reason.is_some()
+            && DropCause::of(&step) != Some(DropCause::LossyNetwork)
             && let Some(route) = route
         {
             let place = self.outage_between(route.from, route.to, step_number);
@@ -107,20 +112,20 @@ impl Past<'_> {
         }
 
         // 3. The steps that wrote those places.
-        let node_before = step.change.as_ref().map(|(before, _)| before);
+        let node_before = step.before_and_after.as_ref().map(|(before, _)| before);
         for read in reads {
             let Some(cause) = self.source_of(&read, step_number, since) else { continue };
             let description = read.place.text(node_before);
-            links.push(CausalLink { cause, effect: step_number, what: description, place: Some(read.place) });
+            links.push(CausalLink { cause, effect: step_number, description, location: Some(read.place) });
         }
         links
     }
 
     /// The place that kept a message from arriving in a step. A paused node loses nothing, so the receiver was down or
     /// the link was cut.
-    fn outage_between(&self, from: NodeId, to: NodeId, step_number: u64) -> Place {
+    fn outage_between(&self, from: NodeId, to: NodeId, step_number: u64) -> StateLocation {
         let is_down = self.timeline().activities(step_number)[to.index()] == Activity::Down;
-        if is_down { Place::Up(to) } else { Place::Link(from, to) }
+        if is_down { StateLocation::Up(to) } else { StateLocation::Link(from, to) }
     }
 
     /// The earlier event, no earlier than `since`, that wrote the value which a step read. It may be [`START`].
@@ -142,16 +147,17 @@ fn places_read(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<Read> {
 
     let mut reads = Vec::new();
     for reason in step.reasons.iter().filter(|reason| concerns(reason, passed_on)) {
-        for look in reason.looks.iter() {
-            reads.push(Read { place: Place::Of(node, look.part), is_old_value: look.before });
+        for look in reason.fields_read.iter() {
+            reads
+                .push(Read { place: StateLocation::Field(node, look.part), is_old_value: look.is_old_value });
         }
         if let Some(bug) = injected_bug(reason) {
-            reads.push(Read { place: Place::Rule(bug), is_old_value: true });
+            reads.push(Read { place: StateLocation::Bug(bug), is_old_value: true });
         }
     }
 
     // The entries matter only if the event passed on a message, which is a link without a place.
-    let passed_on_message = passed_on.is_none_or(|links| links.iter().any(|link| link.place.is_none()));
+    let passed_on_message = passed_on.is_none_or(|links| links.iter().any(|link| link.location.is_none()));
     if passed_on_message {
         reads.extend(sent_entries(step).into_iter().map(|place| Read { place, is_old_value: false }));
     }
@@ -166,15 +172,15 @@ fn places_read(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<Read> {
 }
 
 /// The newest entries of each sent message, as places in the sender's log.
-fn sent_entries(step: &Step) -> Vec<Place> {
-    let Some((_, sender)) = &step.change else { return Vec::new() };
-    let Some(log) = sender.profile.log else { return Vec::new() };
+fn sent_entries(step: &Step) -> Vec<StateLocation> {
+    let Some((_, sender)) = &step.before_and_after else { return Vec::new() };
+    let Some(log) = sender.profile.log_field else { return Vec::new() };
 
     let mut places = Vec::new();
     for (_, value) in step.sent.iter().flat_map(|message| message.fields()) {
         if let Datum::Entries(entries) = value {
-            let newest = (entries.after() + 1..=entries.last_index()).rev().take(MAX_TRACED_ENTRIES);
-            places.extend(newest.map(|index| Place::Of(sender.id, log.index(index))));
+            let newest = (entries.prev_index() + 1..=entries.last_index()).rev().take(MAX_TRACED_ENTRIES);
+            places.extend(newest.map(|index| StateLocation::Field(sender.id, log.index(index))));
         }
     }
     places

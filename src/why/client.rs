@@ -1,50 +1,50 @@
 //! Explains the answer to a client request: the event that gave it, or why there is none.
 //!
-//! Users number requests from 1, and the list of clients indexes them from 0. A request's [`Answer`] is `Told` once
+//! Users number requests from 1, and the list of clients indexes them from 0. A request's [`RequestStatus`] is `Told` once
 //! the client has a reply, `Refused` if it was rejected, `Nothing` while it is pending, and `Unknown` if it is
 //! *abandoned*: it will never be answered, for instance because its node has crashed.
 
-use super::deed::Deed;
+use super::deed::ExplainedAction;
 use super::inquiry::Inquiry;
 use super::subject::chosen_values_reader;
-use super::{Findings, NonEvent, Past};
-use crate::model::{Answer, Datum, Diagnostic, Event, Facts, Reason, Request, UiText};
+use super::{CausalHistory, NonEvent, WhyAnswer};
+use crate::model::{Datum, Diagnostic, Event, Facts, Reason, Request, RequestStatus, UiText};
 use crate::protocol::news;
 use crate::sim::Simulation;
 
 impl Inquiry<'_, '_> {
     /// Explains the answer to the request with this number, from 1.
-    pub(super) fn explain_answer(&mut self, number: u64) -> Result<Findings, Diagnostic> {
+    pub(super) fn explain_answer(&mut self, number: u64) -> Result<WhyAnswer, Diagnostic> {
         let clients = &self.facts.clients;
         let Some(request) = number.checked_sub(1).and_then(|index| clients.get(index)) else {
-            return Err(Diagnostic::plain("why.no-request")
+            return Err(Diagnostic::from_key("why.no-request")
                 .with("number", number)
                 .with("count", clients.len()));
         };
 
-        let findings = match &request.answer {
-            Answer::Told(reply) => {
-                self.past.cite(about_request("why.request-answered", number, request), reply.when.step)
+        let answer = match &request.status {
+            RequestStatus::Acknowledged(reply) => {
+                self.past.cite(about_request("why.request-answered", number, request), reply.received_at.step)
             }
-            Answer::Unknown => {
+            RequestStatus::Unknown => {
                 let index = number - 1;
-                self.explain_abandoned(index).unwrap_or_default().with_evidence(request.asked.step)
+                self.explain_abandoned(index).unwrap_or_default().with_evidence(request.made_at.step)
             }
-            Answer::Refused(_) => self.explain_rejected(number, request),
-            Answer::Nothing => self.explain_pending(number, request),
+            RequestStatus::Refused(_) => self.explain_rejected(number, request),
+            RequestStatus::Pending => self.explain_pending(number, request),
         };
-        Ok(findings)
+        Ok(answer)
     }
 
     /// Why a request was rejected, and in which step.
-    fn explain_rejected(&mut self, number: u64, request: &Request) -> Findings {
-        let step = self.past.rejecting_step(request).unwrap_or(request.asked.step);
+    fn explain_rejected(&mut self, number: u64, request: &Request) -> WhyAnswer {
+        let step = self.past.rejecting_step(request).unwrap_or(request.made_at.step);
         let cause = self.past.explain_step(step).unwrap_or_default();
         cause.with(self.past.cite(about_request("why.request-rejected", number, request), step))
     }
 
     /// What a request that has no answer yet is waiting for.
-    fn explain_pending(&mut self, number: u64, request: &Request) -> Findings {
+    fn explain_pending(&mut self, number: u64, request: &Request) -> WhyAnswer {
         let mut answer = match awaited_event(request, self.facts) {
             Some(awaited) => awaited.answer(self.past, self.facts),
             None => self.explain_read(number, request).unwrap_or_else(|| self.explain_undelivered(request)),
@@ -52,31 +52,31 @@ impl Inquiry<'_, '_> {
         if !answer.has_sentences() {
             answer.add_sentence(about_request("why.request-pending", number, request));
         }
-        answer.with_evidence(request.asked.step)
+        answer.with_evidence(request.made_at.step)
     }
 
     /// Why a read has to wait, how many replies its node has, and where the other voters stand.
-    fn explain_read(&mut self, number: u64, request: &Request) -> Option<Findings> {
-        let tally = news::pending_read(number, self.facts)?;
-        let reason = self.past.explain_step(request.asked.step).unwrap_or_default();
-        let answer = reason.and(tally.sentence()).with(self.explain_standings(&tally.missing()));
+    fn explain_read(&mut self, number: u64, request: &Request) -> Option<WhyAnswer> {
+        let tally = news::pending_read_tally(number, self.facts)?;
+        let reason = self.past.explain_step(request.made_at.step).unwrap_or_default();
+        let answer = reason.and(tally.sentence()).with(self.explain_standings(&tally.uncounted_voters()));
         Some(answer.with(self.explain_stop(request.node).unwrap_or_default()))
     }
 
     /// For a request that no question of the protocol covers: why its node made it wait, the messages that it caused
     /// and that have not arrived, and whether its node is paused.
-    fn explain_undelivered(&mut self, request: &Request) -> Findings {
-        let request_step = request.asked.step;
-        let Some(summary) = self.past.timeline().mark(request_step) else { return Findings::default() };
-        let is_read = request.mode.is_some();
+    fn explain_undelivered(&mut self, request: &Request) -> WhyAnswer {
+        let request_step = request.made_at.step;
+        let Some(summary) = self.past.timeline().summary(request_step) else { return WhyAnswer::default() };
+        let is_read = request.read_mode.is_some();
         let sends_to_itself = summary.sent.iter().any(|message| message.to() == request.node);
 
         let mut answer = if !sends_to_itself {
             self.past.explain_step(request_step).unwrap_or_default()
         } else if is_read {
-            Findings::default()
+            WhyAnswer::default()
         } else {
-            Findings::new(UiText::plain("why.own-copy").with("node", request.node))
+            WhyAnswer::new(UiText::plain("why.own-copy").with("node", request.node))
         };
 
         for message in &summary.sent {
@@ -92,9 +92,9 @@ impl Inquiry<'_, '_> {
     }
 
     /// Why the request with this index, from 0, will get no answer. Returns `None` unless that is so.
-    pub(super) fn explain_abandoned(&mut self, index: u64) -> Option<Findings> {
+    pub(super) fn explain_abandoned(&mut self, index: u64) -> Option<WhyAnswer> {
         let request = self.facts.clients.get(index).filter(|request| is_abandoned(request))?;
-        let step = self.past.abandoning_step(index, request.asked.step);
+        let step = self.past.abandoning_step(index, request.made_at.step);
 
         if self.past.timeline().moment(step)?.event == Event::Crash(request.node) {
             return Some(self.past.cite(about_abandoned("why-not.abandoned-crash", index, request), step));
@@ -109,15 +109,15 @@ impl Inquiry<'_, '_> {
         }
 
         // A leader gives up when it steps down, which comes before anything else that it does in that step.
-        let first_deed = self.past.deeds(step).into_iter().next();
-        let cause = first_deed.map(Deed::findings).unwrap_or_default();
+        let first_action = self.past.actions(step).into_iter().next();
+        let cause = first_action.map(ExplainedAction::findings).unwrap_or_default();
         Some(cause.with(self.past.cite(about_abandoned("why.request-abandoned", index, request), step)))
     }
 }
 
 /// Whether a request will never get an answer.
 fn is_abandoned(request: &Request) -> bool {
-    matches!(request.answer, Answer::Unknown)
+    matches!(request.status, RequestStatus::Unknown)
 }
 
 /// A sentence that names a request by its number, from 1, and its node.
@@ -133,7 +133,7 @@ fn about_abandoned(key: &'static str, index: u64, request: &Request) -> UiText {
 /// What has to happen before a pending write is answered: that its entry is committed, its value chosen or learned, its
 /// version acknowledged, or its transaction decided.
 pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent> {
-    let is_read = request.mode.is_some();
+    let is_read = request.read_mode.is_some();
     if is_read {
         return None;
     }
@@ -141,7 +141,7 @@ pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent
 
     if let Some(read_chosen) = chosen_values_reader(facts.profile) {
         // Paxos answers a client with the chosen value, whichever that is.
-        let is_single_decree = facts.profile.purpose.one;
+        let is_single_decree = facts.profile.liveness.is_single_decree;
         let waits_to_learn = is_single_decree && read_chosen(facts.safety()).length() > 0;
         if waits_to_learn {
             return NonEvent::named("decide", vec![node], facts);
@@ -163,10 +163,13 @@ pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent
 
 /// Whether the cluster has rejected its newest request.
 pub(super) fn is_newest_rejected(sim: &dyn Simulation) -> bool {
-    sim.clients().newest().next().is_some_and(|(_, request)| matches!(request.answer, Answer::Refused(_)))
+    sim.clients()
+        .newest_first()
+        .next()
+        .is_some_and(|(_, request)| matches!(request.status, RequestStatus::Refused(_)))
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The step in which a request that is abandoned now lost its chance of an answer, such as a crash.
     fn abandoning_step(&self, index: u64, asked_in: u64) -> u64 {
         self.first_step_where(asked_in..=self.current_step(), |sim| {
@@ -176,8 +179,8 @@ impl Past<'_> {
 
     /// The step in which a node gave the reason that a rejected request has as its answer.
     fn rejecting_step(&mut self, request: &Request) -> Option<u64> {
-        let Answer::Refused(Some(rejection)) = &request.answer else { return None };
-        let (step, _) = self.first_reason(request, |reason| rejection.values == reason.values)?;
+        let RequestStatus::Refused(Some(rejection)) = &request.status else { return None };
+        let (step, _) = self.first_reason(request, |reason| rejection.arguments == reason.arguments)?;
         Some(step)
     }
 
@@ -187,7 +190,7 @@ impl Past<'_> {
         request: &Request,
         is_wanted: impl Fn(&Reason) -> bool,
     ) -> Option<(u64, Reason)> {
-        for step_number in request.asked.step..=self.current_step() {
+        for step_number in request.made_at.step..=self.current_step() {
             let Some(step) = self.step(step_number) else { continue };
             if let Some(reason) = step.reasons.iter().find(|reason| is_wanted(reason)) {
                 return Some((step_number, reason.clone()));
@@ -198,14 +201,15 @@ impl Past<'_> {
 
     /// If a transaction was aborted because a participant voted no: the reason that this participant gave.
     pub(crate) fn reason_for_no(&mut self, request: &Request) -> Option<Reason> {
-        let Answer::Refused(Some(abort)) = &request.answer else { return None };
-        let voter = abort.value("voter");
+        let RequestStatus::Refused(Some(abort)) = &request.status else { return None };
+        let voter = abort.argument("voter");
         if !voter.is_truthy() {
             return None;
         }
 
         let (_, vote) = self.first_reason(request, |reason| {
-            reason.value("node") == voter && reason.value("transaction") == abort.value("transaction")
+            reason.argument("node") == voter
+                && reason.argument("transaction") == abort.argument("transaction")
         })?;
         Some(vote)
     }

@@ -3,8 +3,8 @@
 //! A bug may act many times, and only some of those steps matter. The causes of the violation are searched first,
 //! including those of the earlier events that it contradicts.
 
-use super::Past;
-use super::deed::Deed;
+use super::CausalHistory;
+use super::deed::ExplainedAction;
 use crate::model::{Event, Violation};
 
 /// How many causes of an event are searched.
@@ -12,10 +12,10 @@ const MAX_CAUSES: usize = 400;
 /// How many steps before the violation are searched if no bug acted in its causes.
 const MAX_STEPS: u64 = 4000;
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The last step in which an injected bug led to a violation. There is none if bugs are secret, or if the
     /// violation has another cause, such as a wiped disk.
-    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<Deed> {
+    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<ExplainedAction> {
         let mut causes = Vec::new();
         for effect in std::iter::once(violation.step).chain(self.contradicted_steps(violation)) {
             let (chain, _) = self.chain(effect, MAX_CAUSES);
@@ -40,20 +40,20 @@ impl Past<'_> {
 
     /// The earlier events that a violation contradicts, such as the first of two votes.
     pub(super) fn contradicted_steps(&mut self, violation: &Violation) -> Vec<u64> {
-        let guarantees = self.present().profile().guarantees;
+        let guarantees = self.cluster().profile().guarantees;
         let Some(guarantee) = guarantees.iter().find(|guarantee| guarantee.id == violation.guarantee) else {
             return Vec::new();
         };
-        let find_contradicted_events = guarantee.against;
+        let find_contradicted_events = guarantee.contradicted_events;
         let events = find_contradicted_events(violation);
         events.iter().filter_map(|earlier| self.event(earlier, violation.step)).collect()
     }
 
     /// The first injected bug that did harm in a step.
-    fn bug_in(&mut self, step_number: u64) -> Option<Deed> {
-        if !self.step(step_number)?.is_irregular() {
+    fn bug_in(&mut self, step_number: u64) -> Option<ExplainedAction> {
+        if !self.step(step_number)?.breaks_rule() {
             return None;
         }
-        self.deeds(step_number).into_iter().find(|deed| deed.is_harmful)
+        self.actions(step_number).into_iter().find(|action| action.is_harmful)
     }
 }

@@ -3,11 +3,11 @@
 //! Most searches visit the events that wrote a place, from the newest to the oldest. A condition that stays true once
 //! it holds is found by bisection instead.
 //!
-//! A protocol gives the description as an [`Earlier`]. A *place* is a piece of state, such as a vote. Events are
+//! A protocol gives the description as an [`EarlierEvent`]. A *place* is a piece of state, such as a vote. Events are
 //! identified by their step numbers, and a search covers the steps below `before`.
 
-use super::{Past, Place, is_role, value_of};
-use crate::model::{Datum, Earlier, Event, FieldPart, NodeFacts, NodeId, Rule, SafetyHistory};
+use super::{CausalHistory, StateLocation, is_role, value_of};
+use crate::model::{Datum, EarlierEvent, Event, FieldPart, NodeFacts, NodeId, Rule, SafetyHistory};
 use crate::sim::Simulation;
 use std::ops::RangeInclusive;
 
@@ -22,28 +22,32 @@ enum Write {
     LeftEmpty,
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The last event before this one that matches a description.
-    pub fn event(&mut self, earlier: &Earlier, before: u64) -> Option<u64> {
+    pub fn event(&mut self, earlier: &EarlierEvent, before: u64) -> Option<u64> {
         match earlier {
-            Earlier::Wrote(node, part) => self.unchanged_since(Place::Of(*node, *part), before),
-            Earlier::Reached(node, part, minimum) => self.at_least_since(*node, *part, *minimum, before),
-            Earlier::Followed(node, rules, part) => {
-                let first_step = self.last_writer(Place::Of(*node, *part), before).unwrap_or(1);
+            EarlierEvent::LastWrite(node, part) => {
+                self.unchanged_since(StateLocation::Field(*node, *part), before)
+            }
+            EarlierEvent::RaisedTo(node, part, minimum) => {
+                self.at_least_since(*node, *part, *minimum, before)
+            }
+            EarlierEvent::FollowedRule(node, rules, part) => {
+                let first_step = self.last_writer(StateLocation::Field(*node, *part), before).unwrap_or(1);
                 (first_step..before).rev().find(|step_number| self.followed(*step_number, *node, rules))
             }
-            Earlier::Since(holds) => self.first_holding(before.checked_sub(1)?, holds),
-            Earlier::Became(node, part, holds) => {
-                let place = Place::Of(*node, *part);
+            EarlierEvent::FirstSatisfying(holds) => self.first_holding(before.checked_sub(1)?, holds),
+            EarlierEvent::BecameTrue(node, part, holds) => {
+                let place = StateLocation::Field(*node, *part);
                 (1..before).rev().find(|step_number| self.made_true(*step_number, place, holds))
             }
         }
     }
 
     /// The event since which a value has been the same; `None` for the start. A role begins again with a restart.
-    pub(super) fn unchanged_since(&mut self, place: Place, before: u64) -> Option<u64> {
+    pub(super) fn unchanged_since(&mut self, place: StateLocation, before: u64) -> Option<u64> {
         let changed = self.last_change(place, before);
-        let Place::Of(node, part) = place else { return changed };
+        let StateLocation::Field(node, part) = place else { return changed };
         if !is_role(part.field) {
             return changed;
         }
@@ -59,9 +63,9 @@ impl Past<'_> {
     }
 
     /// The last event that changed a value. Later events that wrote the same value again are skipped.
-    fn last_change(&mut self, place: Place, before: u64) -> Option<u64> {
+    fn last_change(&mut self, place: StateLocation, before: u64) -> Option<u64> {
         let mut step_number = self.last_writer(place, before)?;
-        let Place::Of(_, part) = place else { return Some(step_number) };
+        let StateLocation::Field(_, part) = place else { return Some(step_number) };
 
         loop {
             let write = self.classify_write(step_number, part);
@@ -81,7 +85,7 @@ impl Past<'_> {
     /// Compares a value before and after a step that wrote it.
     fn classify_write(&mut self, step_number: u64, part: FieldPart) -> Write {
         let Some(step) = self.step(step_number) else { return Write::Changed };
-        let Some((old, new)) = &step.change else { return Write::Changed };
+        let Some((old, new)) = &step.before_and_after else { return Write::Changed };
         let value = value_of(new, part);
         if value_of(old, part) != value {
             return Write::Changed;
@@ -98,12 +102,17 @@ impl Past<'_> {
     }
 
     /// Whether a step wrote a place, and made a condition about its node true that was false before.
-    fn made_true(&mut self, step_number: u64, place: Place, holds: &dyn Fn(&NodeFacts) -> bool) -> bool {
+    fn made_true(
+        &mut self,
+        step_number: u64,
+        place: StateLocation,
+        holds: &dyn Fn(&NodeFacts) -> bool,
+    ) -> bool {
         if !self.wrote(step_number, place) {
             return false;
         }
         let Some(step) = self.step(step_number) else { return false };
-        step.change.as_ref().is_some_and(|(old, new)| !holds(old) && holds(new))
+        step.before_and_after.as_ref().is_some_and(|(old, new)| !holds(old) && holds(new))
     }
 
     /// The event since which a number has been at least this high.
@@ -111,9 +120,9 @@ impl Past<'_> {
         let mut step_number = before;
         loop {
             // Without an earlier writer, the number was this high in the initial state.
-            step_number = self.last_writer(Place::Of(node, part), step_number)?;
+            step_number = self.last_writer(StateLocation::Field(node, part), step_number)?;
             let step = self.step(step_number)?;
-            let (old, new) = step.change.as_ref()?;
+            let (old, new) = step.before_and_after.as_ref()?;
             if !is_at_least(&new.read(part), minimum) {
                 return None;
             }
@@ -126,7 +135,7 @@ impl Past<'_> {
     /// Whether a node applied one of these rules in a step.
     fn followed(&mut self, step_number: u64, node: NodeId, rules: &[&Rule]) -> bool {
         // The summary saves the replay of steps at other nodes.
-        if self.timeline().mark(step_number).is_none_or(|summary| summary.node != Some(node)) {
+        if self.timeline().summary(step_number).is_none_or(|summary| summary.node != Some(node)) {
             return false;
         }
         let Some(step) = self.step(step_number) else { return false };
@@ -162,7 +171,7 @@ impl Past<'_> {
 
 /// The term or ballot that the value of a part belongs to.
 fn epoch_of(node: &NodeFacts, part: FieldPart) -> u64 {
-    let state = &*node.kept;
+    let state = &*node.state;
     (part.field.epoch)(state)
 }
 

@@ -1,34 +1,34 @@
 //! Finds the faults that are in the way: a node that is down or paused, a cut link, or a lost disk.
 //!
-//! Each answer is [`Findings`]: a sentence, with the step that caused the fault as its evidence.
+//! Each answer is [`WhyAnswer`]: a sentence, with the step that caused the fault as its evidence.
 
 use super::inquiry::Inquiry;
-use super::{Findings, Past, Place};
+use super::{CausalHistory, StateLocation, WhyAnswer};
 use crate::model::{Event, NodeId, UiText, Violation};
 
 impl Inquiry<'_, '_> {
     /// Says since when a node has been down or paused. Returns `None` if it is running.
-    pub(super) fn explain_stop(&mut self, node: NodeId) -> Option<Findings> {
+    pub(super) fn explain_stop(&mut self, node: NodeId) -> Option<WhyAnswer> {
         let node = self.facts.node(node).filter(|node| !node.up || node.paused)?;
-        let step_number = self.last_write(Place::Up(node.id));
+        let step_number = self.last_write(StateLocation::Up(node.id));
         let key = if node.up { "why-not.paused" } else { "why-not.down" };
         Some(self.past.cite(UiText::plain(key).with("node", node.id), step_number))
     }
 
     /// Says why messages from one node do not reach another. Returns `None` if they do.
-    pub(super) fn explain_outage(&mut self, from: NodeId, to: NodeId) -> Option<Findings> {
+    pub(super) fn explain_outage(&mut self, from: NodeId, to: NodeId) -> Option<WhyAnswer> {
         if let Some(stop) = self.explain_stop(to) {
             return Some(stop);
         }
         if !self.facts.is_cut(from, to) {
             return None;
         }
-        let step_number = self.last_write(Place::Link(from, to));
+        let step_number = self.last_write(StateLocation::Link(from, to));
         Some(self.past.cite(UiText::plain("why-not.cut").with("from", from).with("to", to), step_number))
     }
 
     /// Says how a node has lost state after a step that it should have kept: with its disk, or in a crash with a bug.
-    pub(super) fn explain_forgetting(&mut self, node: NodeId, after: u64) -> Option<Findings> {
+    pub(super) fn explain_forgetting(&mut self, node: NodeId, after: u64) -> Option<WhyAnswer> {
         if let Some(loss) = self.explain_lost_disk(node, after) {
             return Some(loss);
         }
@@ -44,22 +44,22 @@ impl Inquiry<'_, '_> {
     }
 
     /// Names the last event after a step that wiped or restored a node's disk.
-    pub(super) fn explain_lost_disk(&self, node: NodeId, after: u64) -> Option<Findings> {
+    pub(super) fn explain_lost_disk(&self, node: NodeId, after: u64) -> Option<WhyAnswer> {
         (after + 1..=self.past.current_step())
             .rev()
             .find_map(|step_number| self.past.disk_loss_in(step_number, node))
     }
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// Names the last loss of each node's disk up to a violation.
-    pub(super) fn explain_lost_disks(&self, violation: &Violation) -> Findings {
+    pub(super) fn explain_lost_disks(&self, violation: &Violation) -> WhyAnswer {
         // A protocol without bugs to inject fails by itself, so the disks of other nodes than the witnesses are not to blame.
-        let fails_by_itself = self.present().profile().bugs().next().is_none();
+        let fails_by_itself = self.cluster().profile().bugs().next().is_none();
 
-        let mut losses = Findings::default();
-        for node in self.present().config().all() {
-            let is_witness = violation.witness.iter().any(|(_, value)| *value == node.into());
+        let mut losses = WhyAnswer::default();
+        for node in self.cluster().config().node_ids() {
+            let is_witness = violation.values.iter().any(|(_, value)| *value == node.into());
             if fails_by_itself && !is_witness {
                 continue;
             }
@@ -74,7 +74,7 @@ impl Past<'_> {
     }
 
     /// The sentence for a step, if that step wiped or restored the disk of `owner`.
-    fn disk_loss_in(&self, step_number: u64, owner: NodeId) -> Option<Findings> {
+    fn disk_loss_in(&self, step_number: u64, owner: NodeId) -> Option<WhyAnswer> {
         let key = match self.timeline().moment(step_number)?.event {
             Event::Wipe(node) if node == owner => "why-not.wiped",
             Event::Restore(node, _) if node == owner => "why-not.restored",

@@ -17,7 +17,7 @@ pub(crate) fn qualify(text: UiText, history: &History) -> UiText {
 
 /// The catalog key of a wording that claims less than this text, if the given state calls for one.
 fn cautious_key(text: &UiText, history: &History) -> Option<&'static str> {
-    if text.key == "why-not.few-accepted" && has_accepted(&history.start().facts()) {
+    if text.key == "why-not.few-accepted" && has_accepted(&history.initial_cluster().facts()) {
         return Some("why-not.few-known");
     }
 
@@ -29,9 +29,9 @@ fn cautious_key(text: &UiText, history: &History) -> Option<&'static str> {
         "status.none-chosen" => "status.none-known",
         _ => return None,
     };
-    let slot = text.values.iter().find_map(|value| match value {
+    let slot = text.arguments.iter().find_map(|value| match value {
         ("slot", Datum::Number(slot)) => Some(*slot),
         _ => None,
     });
-    if may_hide_chosen(&history.start().facts(), slot) { Some(key) } else { None }
+    if may_hide_chosen(&history.initial_cluster().facts(), slot) { Some(key) } else { None }
 }

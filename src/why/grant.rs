@@ -1,20 +1,20 @@
-//! Explains what became of a request for a [`Grant`], such as a vote or a promise.
+//! Explains what became of a request for a [`GrantKind`], such as a vote or a promise.
 //!
 //! The request was never sent, has not arrived, was refused, or was granted. The answer says which, with the reason.
 //!
-//! A [`Grant`] has a name (`word`), the type of its request (`asks`) and of its reply (`grants`), and possibly a
+//! A [`GrantKind`] has a name (`word`), the type of its request (`asks`) and of its reply (`grants`), and possibly a
 //! field of the reply that says yes or no (`flag`). Message types are compared by their names in scripts (`line`).
 
 use super::inquiry::Inquiry;
 use super::past::{MessageFate, sent};
-use super::{Findings, Place};
-use crate::model::why_not::MessageTest;
-use crate::model::{AnyEnvelope, Datum, Grant, NodeId, UiText};
+use super::{StateLocation, WhyAnswer};
+use crate::model::why_not::MessagePredicate;
+use crate::model::{AnyEnvelope, Datum, GrantKind, NodeId, UiText};
 
 /// One node asking another for a grant.
 #[derive(Clone, Copy)]
 pub(super) struct Exchange<'a> {
-    pub(super) grant: &'a Grant,
+    pub(super) grant: &'a GrantKind,
     pub(super) granter: NodeId,
     pub(super) requester: NodeId,
 }
@@ -23,16 +23,16 @@ impl Exchange<'_> {
     /// Whether a message is a request of this exchange.
     fn is_request(self, message: &dyn AnyEnvelope) -> bool {
         // A snapshot is sent in place of entries, and answered in the same way.
-        let request_kind = self.grant.asks;
-        let carries_entries = request_kind.tells == "entries";
-        let is_snapshot = carries_entries && message.kind().line == "snapshot";
-        let is_right_kind = message.kind().line == request_kind.line || is_snapshot;
+        let request_kind = self.grant.request_kind;
+        let carries_entries = request_kind.outcome_field == "entries";
+        let is_snapshot = carries_entries && message.kind().script_name == "snapshot";
+        let is_right_kind = message.kind().script_name == request_kind.script_name || is_snapshot;
         is_right_kind && message.from() == self.requester && message.to() == self.granter
     }
 
     /// The sentence that states an outcome of this exchange.
     fn sentence(self, outcome: Outcome) -> UiText {
-        let key = format!("why-not.{}-{}", outcome.key_part(), self.grant.word);
+        let key = format!("why-not.{}-{}", outcome.key_part(), self.grant.question);
         UiText::plain(key).with("node", self.granter).with("from", self.requester)
     }
 
@@ -65,16 +65,16 @@ impl Outcome {
 
 impl Inquiry<'_, '_> {
     /// What became of the newest request of an exchange, or why none was sent.
-    pub(super) fn explain_newest_request(&mut self, exchange: Exchange<'_>) -> Findings {
+    pub(super) fn explain_newest_request(&mut self, exchange: Exchange<'_>) -> WhyAnswer {
         let Some((_, newest)) = sent(self.past, |message| exchange.is_request(message)) else {
-            return Findings::new(exchange.sentence(Outcome::NeverSent))
+            return WhyAnswer::new(exchange.sentence(Outcome::NeverSent))
                 .with(self.explain_silence(exchange.requester));
         };
 
         let is_newest = |message: &dyn AnyEnvelope| message.id() == newest.id();
         match self.explain_missing(&is_newest) {
             Some(obstacle) => {
-                Findings::new(exchange.sentence_about(Outcome::NotArrived, &*newest)).with(obstacle)
+                WhyAnswer::new(exchange.sentence_about(Outcome::NotArrived, &*newest)).with(obstacle)
             }
             None => self.explain_requests(exchange.grant, &is_newest).unwrap_or_default(),
         }
@@ -84,9 +84,9 @@ impl Inquiry<'_, '_> {
     /// Returns `None` if none was sent.
     pub(super) fn explain_requests(
         &mut self,
-        grant: &Grant,
+        grant: &GrantKind,
         is_request: &dyn Fn(&dyn AnyEnvelope) -> bool,
-    ) -> Option<Findings> {
+    ) -> Option<WhyAnswer> {
         let response =
             self.past.last_delivery(is_request).map(|step_number| self.explain_response(grant, step_number));
         match (response, self.explain_missing(is_request)) {
@@ -98,9 +98,9 @@ impl Inquiry<'_, '_> {
     /// The response to the newest matching request. Returns `None` unless that request has arrived.
     pub(super) fn explain_newest_response(
         &mut self,
-        grant: &Grant,
-        is_request: &MessageTest,
-    ) -> Option<Findings> {
+        grant: &GrantKind,
+        is_request: &MessagePredicate,
+    ) -> Option<WhyAnswer> {
         let fate = MessageFate::of_newest(self.past, is_request).filter(MessageFate::arrived)?;
         Some(self.explain_response(grant, fate.shown()))
     }
@@ -117,11 +117,11 @@ impl Inquiry<'_, '_> {
     }
 
     /// The response to the request that arrived in this step.
-    fn explain_response(&mut self, grant: &Grant, step_number: u64) -> Findings {
-        let Some(request) = self.past.timeline().message(step_number) else { return Findings::default() };
-        if request.step() == step_number {
+    fn explain_response(&mut self, grant: &GrantKind, step_number: u64) -> WhyAnswer {
+        let Some(request) = self.past.timeline().message(step_number) else { return WhyAnswer::default() };
+        if request.sent_in_step() == step_number {
             // Some traces record deliveries but not sends, so the reply is unknown.
-            return Findings::default().with_evidence(step_number);
+            return WhyAnswer::default().with_evidence(step_number);
         }
         let exchange = Exchange { grant, granter: request.to(), requester: request.from() };
 
@@ -139,24 +139,24 @@ impl Inquiry<'_, '_> {
     }
 
     /// Why a node sends no request: it is down or paused, or has another role.
-    fn explain_silence(&mut self, node: NodeId) -> Findings {
+    fn explain_silence(&mut self, node: NodeId) -> WhyAnswer {
         if let Some(stop) = self.explain_stop(node) {
             return stop;
         }
-        let role_field = self.facts.profile.office;
+        let role_field = self.facts.profile.role_field;
         match role_field {
-            Some(role) => self.explain_place(Place::Of(node, role.whole())),
-            None => Findings::default(),
+            Some(role) => self.explain_place(StateLocation::Field(node, role.whole())),
+            None => WhyAnswer::default(),
         }
     }
 
     /// Whether a step granted the request that it handled.
-    fn is_granted_in(&self, grant: &Grant, step_number: u64) -> bool {
-        let Some(summary) = self.past.timeline().mark(step_number) else { return false };
-        let Grant { grants: reply_kind, flag: outcome_field, .. } = *grant;
+    fn is_granted_in(&self, grant: &GrantKind, step_number: u64) -> bool {
+        let Some(summary) = self.past.timeline().summary(step_number) else { return false };
+        let GrantKind { reply_kind, granted_field: outcome_field, .. } = *grant;
         summary.sent.iter().any(|reply| {
             let agrees = outcome_field.is_empty() || reply.field(outcome_field) == Some(Datum::Flag(true));
-            reply.kind().line == reply_kind.line && agrees
+            reply.kind().script_name == reply_kind.script_name && agrees
         })
     }
 }

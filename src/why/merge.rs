@@ -2,18 +2,18 @@
 //!
 //! A catalog entry allows this by printing a node as a list, as in `{{ node | and }} {{ node | is | are }} down`.
 
-use super::Findings;
+use super::WhyAnswer;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Datum, NodeId, NodeSet, UiText};
 
 /// The arguments that may grow from one node to several.
 const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
 
-impl Findings {
+impl WhyAnswer {
     /// The answer as it is shown. A sentence that applies to several nodes appears once, where it first applied.
-    pub(crate) fn merged(self) -> Findings {
+    pub(crate) fn merged(self) -> WhyAnswer {
         let mut sentences: Vec<UiText> = Vec::new();
-        for text in self.says.into_iter().map(without_contact) {
+        for text in self.sentences.into_iter().map(without_contact) {
             // A cause belongs to the sentence before it, which names its node.
             if catalog().is_part(&text.key) {
                 sentences.push(text);
@@ -21,7 +21,7 @@ impl Findings {
                 combine_or_push(&mut sentences, text);
             }
         }
-        Findings { says: sentences.into_iter().map(reflexive).collect(), ..self }
+        WhyAnswer { sentences: sentences.into_iter().map(reflexive).collect(), ..self }
     }
 }
 
@@ -39,15 +39,16 @@ fn combine_or_push(sentences: &mut Vec<UiText>, text: UiText) {
 /// The form of a remedy that does not name the node of its request, if that is the node which reaches the goal. The
 /// remedies of several nodes can then be combined.
 fn without_contact(text: UiText) -> UiText {
-    let is_own_request =
-        matches!(text.value("contact"), Datum::Node(_)) && text.value("contact") == text.value("node");
-    let has_node_as_subject = catalog().lists(&text.value("kind").to_string(), "node");
+    let is_own_request = matches!(text.argument("contact"), Datum::Node(_))
+        && text.argument("contact") == text.argument("node");
+    let has_node_as_subject = catalog().lists(&text.argument("kind").to_string(), "node");
     if is_own_request && has_node_as_subject { own_form(text) } else { text }
 }
 
 /// The form of a sentence for a message from a node to itself, if it is about one and has such a form.
 fn reflexive(text: UiText) -> UiText {
-    let is_to_itself = matches!(text.value("to"), Datum::Node(_)) && text.value("to") == text.value("from");
+    let is_to_itself =
+        matches!(text.argument("to"), Datum::Node(_)) && text.argument("to") == text.argument("from");
     if is_to_itself { own_form(text) } else { text }
 }
 
@@ -113,13 +114,13 @@ pub(super) fn combine(text: &UiText, other: &UiText) -> Option<UiText> {
 /// Whether the entry of a text, or the phrase that it embeds, has room for several nodes in this argument.
 fn is_printed_as_list(text: &UiText, name: &str) -> bool {
     // The argument `kind` holds the catalog key of an embedded phrase, if there is one.
-    let phrase = text.value("kind").to_string();
+    let phrase = text.argument("kind").to_string();
     catalog().lists(&text.key, name) || catalog().lists(&phrase, name)
 }
 
 /// The node or the nodes in an argument of a text.
 pub(super) fn nodes(text: &UiText, name: &str) -> NodeSet {
-    match text.value(name) {
+    match text.argument(name) {
         Datum::Node(node) => [node].into_iter().collect(),
         Datum::Nodes(nodes) => nodes,
         _ => NodeSet::default(),
@@ -129,6 +130,6 @@ pub(super) fn nodes(text: &UiText, name: &str) -> NodeSet {
 /// A copy of a text with other nodes in an argument.
 fn with_nodes(text: &UiText, name: &'static str, nodes: NodeSet) -> UiText {
     let mut text = text.clone();
-    text.values.retain(|(argument, _)| *argument != name);
+    text.arguments.retain(|(argument, _)| *argument != name);
     text.with(name, nodes)
 }

@@ -3,17 +3,17 @@
 //! Steps are numbered from 1. The timeline keeps a summary of each (its `mark`), which lists the messages that it
 //! sent, so that nothing here needs a replay.
 
-use super::{Findings, Past};
-use crate::model::{AnyEnvelope, Event, MessageId, UiText, Verb};
+use super::{CausalHistory, WhyAnswer};
+use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, UiText};
 use std::sync::Arc;
 
 /// The newest matching message on the path, with the event that sent it.
 pub fn sent(
-    past: &Past<'_>,
+    past: &CausalHistory<'_>,
     is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
 ) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
     for step_number in (1..=past.current_step()).rev() {
-        let Some(summary) = past.timeline().mark(step_number) else { continue };
+        let Some(summary) = past.timeline().summary(step_number) else { continue };
         for message in summary.sent.iter().rev() {
             if is_wanted(&**message) {
                 return Some((step_number, Arc::clone(message)));
@@ -23,7 +23,7 @@ pub fn sent(
     None
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// The steps that delivered such a message, the newest first.
     pub(super) fn deliveries(
         &self,
@@ -66,31 +66,31 @@ enum State {
 impl MessageFate {
     /// Follows a message from its sending to the current moment. A duplicated message has arrived once any copy has,
     /// and is lost only if all copies are.
-    pub fn of(id: MessageId, sent: u64, past: &Past<'_>) -> MessageFate {
+    pub fn of(id: MessageId, sent: u64, past: &CausalHistory<'_>) -> MessageFate {
         let mut copies = 1;
         let mut held_in = None;
         for step_number in sent..=past.current_step() {
             let Some(moment) = past.timeline().moment(step_number) else { continue };
-            let Some((verb, message)) = moment.event.on_message() else { continue };
+            let Some((verb, message)) = moment.event.message_action() else { continue };
             if message != id {
                 continue;
             }
             match verb {
-                Verb::Deliver => {
+                MessageAction::Deliver => {
                     return MessageFate { id, sent, ended: Some(step_number), state: State::Arrived };
                 }
-                Verb::Drop if copies == 1 => {
+                MessageAction::Drop if copies == 1 => {
                     return MessageFate { id, sent, ended: Some(step_number), state: State::Dropped };
                 }
-                Verb::Drop => copies -= 1,
-                Verb::Duplicate => copies += 1,
-                Verb::Hold => held_in = Some(step_number),
-                Verb::Release => {}
+                MessageAction::Drop => copies -= 1,
+                MessageAction::Duplicate => copies += 1,
+                MessageAction::Hold => held_in = Some(step_number),
+                MessageAction::Release => {}
             }
         }
 
         // No event has ended the flight, so the present state decides.
-        let mut in_flight = past.present().flights();
+        let mut in_flight = past.cluster().messages_in_flight();
         in_flight.retain(|copy| copy.message().id() == id);
         if in_flight.is_empty() {
             MessageFate { id, sent, ended: None, state: State::Unrecorded }
@@ -102,7 +102,10 @@ impl MessageFate {
     }
 
     /// The fate of the newest message that matches a predicate.
-    pub fn of_newest(past: &Past<'_>, is_wanted: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<MessageFate> {
+    pub fn of_newest(
+        past: &CausalHistory<'_>,
+        is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
+    ) -> Option<MessageFate> {
         sent(past, is_wanted).map(|(step_number, message)| MessageFate::of(message.id(), step_number, past))
     }
 
@@ -117,7 +120,7 @@ impl MessageFate {
     }
 
     /// Describes the fate, with its event as evidence.
-    pub fn answer(&self, past: &Past<'_>) -> Findings {
+    pub fn answer(&self, past: &CausalHistory<'_>) -> WhyAnswer {
         let key = match self.state {
             State::Arrived => "why.arrived",
             State::Dropped => "why.lost",
@@ -125,7 +128,7 @@ impl MessageFate {
             State::Delayed => "why.held",
             State::Unrecorded => "why.undelivered",
         };
-        let mut sent = past.timeline().mark(self.sent).into_iter().flat_map(|step| &step.sent);
+        let mut sent = past.timeline().summary(self.sent).into_iter().flat_map(|step| &step.sent);
         let message = sent.find(|message| message.id() == self.id);
 
         let text = UiText::plain(key)
@@ -137,7 +140,7 @@ impl MessageFate {
 
     /// Describes the fate as an obstacle. That names the type of the message instead of its number, so that one
     /// sentence can cover a broadcast.
-    pub(super) fn obstacle(&self, message: &dyn AnyEnvelope, past: &Past<'_>) -> Findings {
+    pub(super) fn obstacle(&self, message: &dyn AnyEnvelope, past: &CausalHistory<'_>) -> WhyAnswer {
         let key = match self.state {
             State::Dropped => "why-not.dropped",
             State::InFlight => "why-not.in-flight",
@@ -145,7 +148,7 @@ impl MessageFate {
             State::Arrived | State::Unrecorded => return self.answer(past),
         };
         let text = UiText::plain(key)
-            .with("kind", format!("why-not.name-{}", message.kind().line))
+            .with("kind", format!("why-not.name-{}", message.kind().script_name))
             .with("message", self.id.to_string())
             .with("from", message.from())
             .with("to", message.to());

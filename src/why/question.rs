@@ -6,9 +6,9 @@
 //! A *deed* is a rule that a node followed in a step, such as refusing a vote. The answer to a question is a list of
 //! [`Part`]s, so that the costly ones are computed only when it is asked.
 
-use super::deed::Deed;
-use super::{Findings, NonEvent, Past, Subject, merge};
-use crate::account::Account;
+use super::deed::ExplainedAction;
+use super::{CausalHistory, NonEvent, Subject, WhyAnswer, merge};
+use crate::account::StepDescription;
 use crate::history::History;
 use crate::model::{Facts, MessageId, NodeId, UiText};
 
@@ -38,7 +38,7 @@ pub enum Part {
     /// A sentence that is already known.
     Sentence(UiText),
     /// Why a node did something in a step.
-    Deed {
+    Action {
         /// The step number.
         step: u64,
         /// The sentences that give the reason.
@@ -51,7 +51,7 @@ pub enum Part {
     /// Which nodes can win an election with their logs.
     Winners,
     /// Why a node timed out before it began to campaign in the step with this number.
-    Silence(u64),
+    Timeout(u64),
 }
 
 /// What the user is looking at.
@@ -78,38 +78,41 @@ impl Question {
 
         // Deeds come last, in the order of time.
         self.parts.sort_by_key(|part| match part {
-            Part::Deed { step, .. } | Part::Silence(step) => *step,
+            Part::Action { step, .. } | Part::Timeout(step) => *step,
             _ => 0,
         });
     }
 
     /// The answer as it is shown.
-    pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Findings {
+    pub fn answer(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
         let answers = self.parts.iter().map(|part| part.answer(past, facts));
-        answers.fold(Findings::default(), Findings::with).merged()
+        answers.fold(WhyAnswer::default(), WhyAnswer::with).merged()
     }
 }
 
 impl Part {
     /// The sentences of this part, with their evidence.
-    pub fn answer(&self, past: &mut Past<'_>, facts: &Facts) -> Findings {
+    pub fn answer(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
         match self {
-            Part::Sentence(text) => Findings::new(text.clone()),
-            Part::Deed { step, answer } => Findings { says: answer.clone(), moments: vec![*step] },
+            Part::Sentence(text) => WhyAnswer::new(text.clone()),
+            Part::Action { step, answer } => {
+                WhyAnswer { sentences: answer.clone(), evidence_steps: vec![*step] }
+            }
             Part::Why(subject) => {
-                subject.answer(past, facts).unwrap_or_else(|error| Findings::new(error.what))
+                subject.answer(past, facts).unwrap_or_else(|error| WhyAnswer::new(error.message))
             }
             Part::WhyNot(non_event) => non_event.answer_without_forecast(past, facts),
             Part::Winners => leaders::winners(past, facts),
-            Part::Silence(step) => past.explain_campaign(*step).unwrap_or_default(),
+            Part::Timeout(step) => past.explain_campaign(*step).unwrap_or_default(),
         }
     }
 }
 
-impl From<Deed> for Question {
-    fn from(deed: Deed) -> Question {
-        let silence = deed.follows_timeout().then_some(Part::Silence(deed.step));
-        let mut question = Question::new(deed.question, Part::Deed { step: deed.step, answer: deed.answer });
+impl From<ExplainedAction> for Question {
+    fn from(action: ExplainedAction) -> Question {
+        let silence = action.follows_timeout().then_some(Part::Timeout(action.step));
+        let mut question =
+            Question::new(action.question, Part::Action { step: action.step, answer: action.answer });
         question.parts.extend(silence);
         question
     }
@@ -133,11 +136,11 @@ pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
 
 /// The state from which questions are collected. Each `about_…` method returns the questions of one kind.
 pub(crate) struct Survey<'a> {
-    past: Past<'a>,
+    past: CausalHistory<'a>,
     facts: &'a Facts,
     focus: Focus,
     /// The step that the words on the screen lead with.
-    explained: Option<&'a Account>,
+    explained: Option<&'a StepDescription>,
     /// What has not happened, although a node is waiting for it.
     open: Vec<NonEvent>,
 }
@@ -147,9 +150,9 @@ impl<'a> Survey<'a> {
         history: &'a History,
         facts: &'a Facts,
         focus: Focus,
-        explained: Option<&'a Account>,
+        explained: Option<&'a StepDescription>,
     ) -> Survey<'a> {
-        let mut past = Past::new(history);
+        let mut past = CausalHistory::new(history);
         let open = stuck::open_questions(&mut past, facts);
         Survey { past, facts, focus, explained, open }
     }
@@ -158,7 +161,7 @@ impl<'a> Survey<'a> {
         let mut questions = self.likely_questions();
         // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
         if questions.is_empty() {
-            questions = grouped(self.about_remembered_deeds());
+            questions = grouped(self.about_remembered_actions());
         }
         questions.truncate(MAX_OFFERED);
         questions
@@ -173,11 +176,11 @@ impl<'a> Survey<'a> {
         others.extend(clients.abandoned);
         others.extend(self.about_orphaned_entry());
         others.extend(self.open.iter().cloned().map(Question::from));
-        others.extend(self.about_recent_deeds());
+        others.extend(self.about_recent_actions());
         others.extend(self.about_rival_values());
         others.extend(self.about_elections());
         others.extend(self.about_message());
-        for node in self.facts.config.all() {
+        for node in self.facts.config.node_ids() {
             others.extend(self.about_state(node));
             others.extend(self.about_rejection(node));
         }

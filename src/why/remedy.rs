@@ -5,9 +5,11 @@
 //! the node would resend it anyway, or if something else would still be in the way. A trial also ends when the goal is
 //! lost for good, or when a guarantee is violated.
 
-use super::Past;
-use crate::model::why_not::Goal;
-use crate::model::{Activity, Datum, Ends, Event, Facts, NodeFacts, NodeId, Obstacle, UiText, Violation};
+use super::CausalHistory;
+use crate::model::why_not::TrialGoal;
+use crate::model::{
+    Activity, Datum, Event, Facts, LinkSelection, NodeFacts, NodeId, Obstacle, UiText, Violation,
+};
 use crate::search::outage;
 use crate::sim::Simulation;
 use std::collections::BTreeMap;
@@ -20,17 +22,19 @@ const MAX_STAGE_EVENTS: usize = 2000;
 pub(super) struct Aim<'a> {
     /// The node that gets the extra request if there is no leader.
     contact: NodeId,
-    goal: &'a Goal,
+    goal: &'a TrialGoal,
     /// What puts the goal out of reach.
-    loss: Option<&'a Goal>,
+    loss: Option<&'a TrialGoal>,
 }
 
 impl<'a> Aim<'a> {
     /// The aim of an obstacle, if it asks for a trial run.
     pub(super) fn of(obstacle: &'a Obstacle) -> Option<Aim<'a>> {
         match obstacle {
-            Obstacle::Trial(contact, goal) => Some(Aim { contact: *contact, goal, loss: None }),
-            Obstacle::Race { contact, goal, loss } => Some(Aim { contact: *contact, goal, loss: Some(loss) }),
+            Obstacle::TrialRun(contact, goal) => Some(Aim { contact: *contact, goal, loss: None }),
+            Obstacle::LosableTrialRun { contact, goal, loss } => {
+                Some(Aim { contact: *contact, goal, loss: Some(loss) })
+            }
             _ => None,
         }
     }
@@ -92,27 +96,27 @@ struct TimingFault {
 }
 
 impl TimingFault {
-    fn all(past: &Past<'_>, facts: &Facts) -> Vec<TimingFault> {
+    fn all(past: &CausalHistory<'_>, facts: &Facts) -> Vec<TimingFault> {
         let mut faults = Vec::new();
-        for ends in facts.slow_ends() {
+        for ends in facts.slow_link_selections() {
             let sentence = match ends {
-                Ends::Node(node) => UiText::plain("why-not.slow-node").with("node", node),
-                Ends::Link(link) => {
+                LinkSelection::Node(node) => UiText::plain("why-not.slow-node").with("node", node),
+                LinkSelection::Link(link) => {
                     UiText::plain("why-not.slow-link").with("from", link.from).with("to", link.to)
                 }
             };
-            faults.push(TimingFault { repair: Event::Slow(ends, None), sentence });
+            faults.push(TimingFault { repair: Event::SetLatency(ends, None), sentence });
         }
 
         let mut timeouts = BTreeMap::new();
         for moment in (1..=past.current_step()).filter_map(|step| past.timeline().moment(step)) {
-            if let Event::Timeouts(node, range) = moment.event {
+            if let Event::SetTimeouts(node, range) = moment.event {
                 timeouts.insert(node, range);
             }
         }
         for (node, _) in timeouts.into_iter().filter(|(_, range)| range.is_some()) {
             let sentence = UiText::plain("why-not.changed-timeouts").with("node", node);
-            faults.push(TimingFault { repair: Event::Timeouts(node, None), sentence });
+            faults.push(TimingFault { repair: Event::SetTimeouts(node, None), sentence });
         }
         faults
     }
@@ -129,8 +133,8 @@ enum Ending {
 }
 
 /// Runs the stages of a trial until one of them has a result.
-pub(super) fn find(past: &Past<'_>, facts: &Facts, aim: &Aim<'_>) -> Report {
-    let cluster = past.present();
+pub(super) fn find(past: &CausalHistory<'_>, facts: &Facts, aim: &Aim<'_>) -> Report {
+    let cluster = past.cluster();
 
     // 1. Only wait.
     let mut unchanged = Trial::new(cluster, facts.time, aim);
@@ -142,10 +146,10 @@ pub(super) fn find(past: &Past<'_>, facts: &Facts, aim: &Aim<'_>) -> Report {
 
     // 2. End the faults, if there are any, and wait.
     let timing_faults = TimingFault::all(past, facts);
-    let mut repairs = outage::ending(facts);
+    let mut repairs = outage::repair_events(facts);
     repairs.extend(timing_faults.iter().map(|fault| fault.repair.clone()));
-    if cluster.loss() > 0 {
-        repairs.push(Event::Loss(0));
+    if cluster.loss_percent() > 0 {
+        repairs.push(Event::SetLoss(0));
     }
     if !repairs.is_empty() {
         let mut repaired = Trial::new(cluster, facts.time, aim);
@@ -181,7 +185,7 @@ fn last_slow_arrival(facts: &Facts) -> u64 {
 
 /// The protocol's default command for the next client.
 pub(super) fn next_command(facts: &Facts) -> String {
-    let default_command = facts.profile.wish;
+    let default_command = facts.profile.default_command;
     let request_number = facts.clients.len() as usize + 1;
     default_command(request_number)
 }
@@ -212,11 +216,11 @@ fn report(ending: Ending, help: Help, contact: NodeId, timing_faults: &[TimingFa
 
 /// The catalog entry `key`, with the result of a trial embedded as its argument `kind`.
 fn sentence(key: &'static str, result: UiText, help: Help, contact: NodeId) -> UiText {
-    UiText { key: key.into(), values: result.values }
+    UiText { key: key.into(), arguments: result.arguments }
         .with("kind", result.key.into_owned())
-        .with("way", Datum::Word(help.phrase_key()))
+        .with("way", Datum::Keyword(help.phrase_key()))
         .with("contact", contact)
-        .with("will", Datum::Word(help.tense_key()))
+        .with("will", Datum::Keyword(help.tense_key()))
 }
 
 /// A copy of the cluster with its own clock.
@@ -243,7 +247,7 @@ impl<'a> Trial<'a> {
         }
 
         for _ in 0..MAX_STAGE_EVENTS {
-            let Some((event, time)) = self.sim.next().filter(|(_, time)| *time <= end) else {
+            let Some((event, time)) = self.sim.next_event().filter(|(_, time)| *time <= end) else {
                 // The next stage begins when the whole time has passed, as it would after `run 1s`.
                 self.now = end;
                 break;
@@ -259,7 +263,7 @@ impl<'a> Trial<'a> {
     fn apply(&mut self, event: &Event, time: u64) -> Option<Ending> {
         self.now = self.now.max(time);
         let step = self.sim.apply(event, self.now).ok()?;
-        let ending = step.change.as_ref().and_then(|(_, node)| self.ending_at(node));
+        let ending = step.before_and_after.as_ref().and_then(|(_, node)| self.ending_at(node));
         match step.violations().first().cloned() {
             Some(violation) => Some(Ending::Violated { violation, settles_question: ending.is_some() }),
             None => ending,
@@ -283,19 +287,19 @@ impl<'a> Trial<'a> {
         }
         proposers
             .iter()
-            .min_by_key(|node| self.sim.node(*node).activity() != Activity::Rests)
+            .min_by_key(|node| self.sim.node(*node).activity() != Activity::Following)
             .unwrap_or(self.aim.contact)
     }
 
     /// The newest leader; `None` also if the protocol has no replicated log.
     fn leader(&self) -> Option<NodeId> {
-        let has_log = self.sim.profile().log.is_some();
+        let has_log = self.sim.profile().log_field.is_some();
         if !has_log {
             return None;
         }
 
-        let nodes = self.sim.config().all().map(|id| self.sim.node(id));
-        let leaders = nodes.filter(|node| node.status.doing == Activity::Leads);
+        let nodes = self.sim.config().node_ids().map(|id| self.sim.node(id));
+        let leaders = nodes.filter(|node| node.status.activity == Activity::Leading);
         leaders.max_by_key(|leader| leader.epoch).map(|leader| leader.id)
     }
 }

@@ -8,13 +8,13 @@
 //! answer says what became of it, as it does of the ballot before a Paxos retry; see [`super::attempt`].
 
 use super::health::leading_role;
-use super::{Findings, Past, Place};
-use crate::account::event::Obstacle;
+use super::{CausalHistory, StateLocation, WhyAnswer};
+use crate::account::event::DropCause;
 use crate::model::text::grouped;
 use crate::model::{Activity, AnyEnvelope, Event, NodeFacts, NodeId, Timer, UiText};
 use crate::protocol::campaign::Campaign;
-use crate::protocol::leaders::shows_leader;
-use crate::protocol::news::Reply;
+use crate::protocol::leaders::is_sent_only_by_leader;
+use crate::protocol::news::ReplyKind;
 use std::cmp::Ordering;
 
 /// The steps during which a node's timer ran.
@@ -83,34 +83,36 @@ impl Wait {
 
 impl Leadership {
     fn has_sent(&self, message: &dyn AnyEnvelope) -> bool {
-        let is_in_office = (self.began..self.ended.unwrap_or(u64::MAX)).contains(&message.step());
-        message.from() == self.leader && is_in_office && shows_leader(message)
+        let is_still_leader = (self.began..self.ended.unwrap_or(u64::MAX)).contains(&message.sent_in_step());
+        message.from() == self.leader && is_still_leader && is_sent_only_by_leader(message)
     }
 }
 
-impl Past<'_> {
+impl CausalHistory<'_> {
     /// Says that a node timed out in this step, and why. Returns `None` unless it was waiting for a leader, or retries a ballot.
-    pub(super) fn explain_timeout(&mut self, step_number: u64) -> Option<Findings> {
+    pub(super) fn explain_timeout(&mut self, step_number: u64) -> Option<WhyAnswer> {
         let wait = self.wait_until(step_number)?;
         Some(self.cite(wait.text("why.timed-out"), step_number).with(self.explain_wait(&wait)))
     }
 
     /// Why a node timed out before it began to campaign in this step. With PreVote, that was in an earlier step.
-    pub(super) fn explain_campaign(&mut self, step_number: u64) -> Option<Findings> {
+    pub(super) fn explain_campaign(&mut self, step_number: u64) -> Option<WhyAnswer> {
         if let Some(wait) = self.wait_until(step_number) {
             return Some(self.explain_wait(&wait));
         }
 
-        let reply =
-            self.timeline().message(step_number).filter(|it| Reply::of(&***it) == Some(Reply::PreVote))?;
-        let is_own_timeout = |event: &Event| matches!(event, Event::Fire(node, ..) if *node == reply.to());
+        let reply = self
+            .timeline()
+            .message(step_number)
+            .filter(|it| ReplyKind::of(&***it) == Some(ReplyKind::PreVote))?;
+        let is_own_timeout = |event: &Event| matches!(event, Event::Timeout(node, ..) if *node == reply.to());
         let (timeout, _) = self.last_event(step_number, is_own_timeout)?;
         self.explain_timeout(timeout)
     }
 
     /// The wait for a leader or a ballot that this step ends, if it ends one. A recorded run does not show its timers.
     fn wait_until(&mut self, fired: u64) -> Option<Wait> {
-        let Event::Fire(node, timer, _) = self.timeline().moment(fired)?.event else { return None };
+        let Event::Timeout(node, timer, _) = self.timeline().moment(fired)?.event else { return None };
         let was_waiting = if self.has_heartbeats() {
             !self.leads_after(fired - 1, node)
         } else {
@@ -126,7 +128,7 @@ impl Past<'_> {
     }
 
     fn has_heartbeats(&self) -> bool {
-        self.present().profile().has_heartbeats(self.present().config())
+        self.cluster().profile().has_heartbeats(self.cluster().config())
     }
 
     fn sets_timer(&mut self, step_number: u64, wait: &Wait) -> bool {
@@ -145,12 +147,12 @@ impl Past<'_> {
         })
     }
 
-    fn explain_wait(&mut self, wait: &Wait) -> Findings {
+    fn explain_wait(&mut self, wait: &Wait) -> WhyAnswer {
         let due = wait.due_at(&self.cluster_after(wait.fired - 1).node(wait.node));
         let mut leaderships = self.leaderships_before(wait.fired);
         let failure = self.explain_failure(wait, &mut leaderships);
         if due > Some(self.time_of(wait.fired)) {
-            return Findings::new(wait.text("why.silence-forced")).with(failure);
+            return WhyAnswer::new(wait.text("why.silence-forced")).with(failure);
         }
 
         let mut answer = failure;
@@ -166,30 +168,30 @@ impl Past<'_> {
 
     /// What became of the election or ballot that the node was waiting for, if there was one and it has failed. Removes the
     /// leaderships that are older than that election.
-    fn explain_failure(&mut self, wait: &Wait, leaderships: &mut Vec<Leadership>) -> Findings {
+    fn explain_failure(&mut self, wait: &Wait, leaderships: &mut Vec<Leadership>) -> WhyAnswer {
         if !self.has_heartbeats() {
             let previous = self.previous_attempt(wait.node, wait.fired);
             return previous.map(|attempt| self.explain_previous_ballot(&attempt)).unwrap_or_default();
         }
         let Some(attempt) = self.attempt_joined_in(wait.started, wait.fired) else {
-            return Findings::default();
+            return WhyAnswer::default();
         };
 
         // A PreVote round that succeeds starts an election, which sets the timer again.
         let can_be_won = !matches!(attempt.campaign, Campaign::PreVote { .. });
         let mut is_won = false;
         leaderships.retain(|it| {
-            let rank = attempt.campaign.rank_of(&self.cluster_after(it.began).node(it.leader));
+            let rank = attempt.campaign.compare_leader(&self.cluster_after(it.began).node(it.leader));
             is_won |= can_be_won && rank == Ordering::Equal;
             rank != Ordering::Less
         });
-        if is_won { Findings::default() } else { self.explain_failed_election(&attempt) }
+        if is_won { WhyAnswer::default() } else { self.explain_failed_election(&attempt) }
     }
 
     /// What kept these leaders from resetting the timer.
-    fn explain_silence(&mut self, leaderships: &[Leadership], wait: &Wait) -> Findings {
-        let mut answer = Findings::default();
-        let role = leading_role(self.present().profile());
+    fn explain_silence(&mut self, leaderships: &[Leadership], wait: &Wait) -> WhyAnswer {
+        let mut answer = WhyAnswer::default();
+        let role = leading_role(self.cluster().profile());
         for leadership in leaderships {
             for (cause, steps) in grouped(self.causes_of_silence(leadership, wait)) {
                 let text = wait.text(cause.key()).with("from", leadership.leader).with("role", role);
@@ -201,9 +203,9 @@ impl Past<'_> {
     }
 
     /// Says so if a command has made the timer shorter than it could otherwise be.
-    fn explain_short_timer(&self, wait: &Wait, due: u64) -> Option<Findings> {
-        let shortest_ms = *wait.timer.timeout_range(self.present().config()).start();
-        let is_change = |event: &Event| matches!(event, Event::Timeouts(node, _) if *node == wait.node);
+    fn explain_short_timer(&self, wait: &Wait, due: u64) -> Option<WhyAnswer> {
+        let shortest_ms = *wait.timer.timeout_range(self.cluster().config()).start();
+        let is_change = |event: &Event| matches!(event, Event::SetTimeouts(node, _) if *node == wait.node);
         let (step_number, _) = self.last_event(wait.fired, is_change)?;
 
         let is_short = due < self.time_of(wait.started) + shortest_ms;
@@ -213,7 +215,7 @@ impl Past<'_> {
     fn leaderships_before(&self, step_number: u64) -> Vec<Leadership> {
         let mut all: Vec<Leadership> = Vec::new();
         for number in 0..step_number {
-            for node in self.present().config().all() {
+            for node in self.cluster().config().node_ids() {
                 let open = all.iter_mut().rfind(|it| it.leader == node).filter(|it| it.ended.is_none());
                 match (open, self.leads_after(number, node)) {
                     (None, true) => all.push(Leadership { leader: node, began: number, ended: None }),
@@ -281,9 +283,9 @@ impl Past<'_> {
             let is_awaited = message.is_some_and(|it| it.to() == wait.node && leadership.has_sent(&**it));
             let Some(step) = is_awaited.then(|| self.step(number)).flatten() else { continue };
 
-            let cause = match (&step.event, Obstacle::of(&step)) {
+            let cause = match (&step.event, DropCause::of(&step)) {
                 (Event::Deliver(_), _) => Cause::Ignored,
-                (Event::Drop(_), Some(Obstacle::LinkDown)) => self.cut_before(number, leadership, wait),
+                (Event::Drop(_), Some(DropCause::LinkDown)) => self.cut_before(number, leadership, wait),
                 (Event::Drop(_), _) => Cause::Lost,
                 _ => continue,
             };
@@ -297,7 +299,7 @@ impl Past<'_> {
         let facts = self.cluster_after(wait.fired - 1).facts();
         let link = (leadership.leader, wait.node);
         let sets_latency = |event: &Event| {
-            let Event::Slow(ends, _) = event else { return false };
+            let Event::SetLatency(ends, _) = event else { return false };
             ends.directions(facts.config.nodes).any(|direction| direction == link)
         };
 
@@ -308,13 +310,14 @@ impl Past<'_> {
                 continue;
             }
 
-            let sent = message.step();
+            let sent = message.sent_in_step();
             causes.push(if flight.held {
                 let hold = self.last_event(wait.fired, |event| *event == Event::Hold(message.id()));
                 (Cause::Delayed, hold.map_or(sent, |(number, _)| number))
             } else if facts.is_cut(leadership.leader, wait.node) {
                 (self.cut_before(wait.fired, leadership, wait), sent)
-            } else if let Some((number, Event::Slow(_, Some(_)))) = self.last_event(sent, sets_latency) {
+            } else if let Some((number, Event::SetLatency(_, Some(_)))) = self.last_event(sent, sets_latency)
+            {
                 (Cause::Slow(number), sent)
             } else {
                 (Cause::InFlight, sent)
@@ -324,7 +327,9 @@ impl Past<'_> {
     }
 
     fn cut_before(&mut self, step_number: u64, leadership: &Leadership, wait: &Wait) -> Cause {
-        Cause::Cut(self.last_writer(Place::Link(leadership.leader, wait.node), step_number).unwrap_or(0))
+        Cause::Cut(
+            self.last_writer(StateLocation::Link(leadership.leader, wait.node), step_number).unwrap_or(0),
+        )
     }
 
     /// The last such event before a step, with its number.
@@ -334,7 +339,7 @@ impl Past<'_> {
     }
 
     fn leads_after(&self, step_number: u64, node: NodeId) -> bool {
-        self.timeline().activities(step_number)[node.index()] == Activity::Leads
+        self.timeline().activities(step_number)[node.index()] == Activity::Leading
     }
 
     fn time_of(&self, step_number: u64) -> u64 {

@@ -1,4 +1,4 @@
-//! Finds where each node stands that a round is [`Missing`].
+//! Finds where each node stands that a round is [`AwaitedNodes`].
 //!
 //! Every such node has exactly one [`Standing`]. No node is singled out as the culprit, because any quorum would do. A
 //! present obstacle takes the place of an earlier one: if a node is cut off now, it does not matter which of the
@@ -6,8 +6,8 @@
 
 use super::inquiry::Inquiry;
 use super::past::{MessageFate, sent};
-use super::{Findings, Past};
-use crate::model::overview::{Exchange, Missing};
+use super::{CausalHistory, WhyAnswer};
+use crate::model::overview::{AwaitedNodes, RoundMessages};
 use crate::model::text::grouped;
 use crate::model::{AnyEnvelope, AnyInFlight, Blockage, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::news::is_rejection;
@@ -49,7 +49,12 @@ pub(super) enum Transit {
 
 impl Standing {
     /// Where a node stands at the step of these facts, which may be an earlier one.
-    pub(super) fn of(node: NodeId, exchange: &Exchange, past: &Past<'_>, facts: &Facts) -> Standing {
+    pub(super) fn of(
+        node: NodeId,
+        exchange: &RoundMessages,
+        past: &CausalHistory<'_>,
+        facts: &Facts,
+    ) -> Standing {
         let is_reply_cut = exchange.grant.is_some() && facts.is_cut(node, exchange.owner);
 
         // A reply that is in flight counts even if its sender has crashed since.
@@ -71,9 +76,14 @@ impl Standing {
     }
 
     /// The standing of a reachable node for which nothing is in flight.
-    fn after_last_request(node: NodeId, exchange: &Exchange, past: &Past<'_>, until: u64) -> Standing {
+    fn after_last_request(
+        node: NodeId,
+        exchange: &RoundMessages,
+        past: &CausalHistory<'_>,
+        until: u64,
+    ) -> Standing {
         let is_request =
-            |message: &dyn AnyEnvelope| message.step() <= until && exchange.is_request(message, node);
+            |message: &dyn AnyEnvelope| message.sent_in_step() <= until && exchange.is_request(message, node);
         let Some((_, request)) = sent(past, is_request) else { return Standing::NotAsked };
 
         let has_arrived = |fate: MessageFate| fate.arrived() && fate.shown() <= until;
@@ -150,19 +160,19 @@ fn in_flight(leg: Leg, facts: &Facts, is_wanted: impl Fn(&dyn AnyEnvelope) -> bo
     Some(Standing::Undelivered(leg, transit, flight.shared_message()))
 }
 
-fn fate_of(message: &dyn AnyEnvelope, past: &Past<'_>) -> MessageFate {
-    MessageFate::of(message.id(), message.step(), past)
+fn fate_of(message: &dyn AnyEnvelope, past: &CausalHistory<'_>) -> MessageFate {
+    MessageFate::of(message.id(), message.sent_in_step(), past)
 }
 
-fn sent_in<'a>(step_number: u64, past: &Past<'a>) -> &'a [Arc<dyn AnyEnvelope>] {
-    past.timeline().mark(step_number).map_or(&[], |summary| &summary.sent[..])
+fn sent_in<'a>(step_number: u64, past: &CausalHistory<'a>) -> &'a [Arc<dyn AnyEnvelope>] {
+    past.timeline().summary(step_number).map_or(&[], |summary| &summary.sent[..])
 }
 
 impl Inquiry<'_, '_> {
     /// Says where each missing node stands, with the steps that brought it there.
-    pub(super) fn explain_standings(&mut self, missing: &Missing) -> Findings {
-        let exchange = &missing.exchange;
-        let mut answer = Findings::default();
+    pub(super) fn explain_standings(&mut self, missing: &AwaitedNodes) -> WhyAnswer {
+        let exchange = &missing.messages;
+        let mut answer = WhyAnswer::default();
         let mut without_evidence = Vec::new();
         for node in missing.nodes.iter() {
             let standing = Standing::of(node, exchange, self.past, self.facts);
@@ -180,8 +190,8 @@ impl Inquiry<'_, '_> {
         &mut self,
         node: NodeId,
         standing: &Standing,
-        exchange: &Exchange,
-    ) -> Option<Findings> {
+        exchange: &RoundMessages,
+    ) -> Option<WhyAnswer> {
         let owner = exchange.owner;
 
         // The reason for a refusal is worth knowing even if the owner has asked again, or the node is gone.
@@ -203,7 +213,7 @@ impl Inquiry<'_, '_> {
     }
 
     /// The reason that a node recorded, if it did not agree to the last request that reached it.
-    pub(super) fn explain_refusal(&mut self, node: NodeId, exchange: &Exchange) -> Option<Findings> {
+    pub(super) fn explain_refusal(&mut self, node: NodeId, exchange: &RoundMessages) -> Option<WhyAnswer> {
         let is_request = |message: &dyn AnyEnvelope| exchange.is_request(message, node);
         let step_number = self.past.deliveries(&is_request).find(|number| *number <= self.facts.step)?;
         let has_agreed =

@@ -26,16 +26,16 @@ pub(super) fn run(cluster: &dyn Simulation, node: NodeId, start: TrialStart) -> 
     // The other nodes may still wait for their old leader, so a lost election is repeated after their timeouts.
     let sim = with_highest_term(recovered(cluster), node);
     let at_once = hold_elections(sim.fork(), node);
-    if at_once.last.won.is_some() { at_once } else { run_after_timeouts(&*sim, node) }
+    if at_once.last.won_term.is_some() { at_once } else { run_after_timeouts(&*sim, node) }
 }
 
 /// Like [`run`]. If the election is lost now, the result also says how it goes after the other nodes' timeouts.
 pub(super) fn run_now_and_later(cluster: &dyn Simulation, node: NodeId, start: TrialStart) -> TrialElection {
     let trial = run(cluster, node, start);
-    if start == TrialStart::Recovered || trial.last.won.is_some() {
+    if start == TrialStart::Recovered || trial.last.won_term.is_some() {
         return trial;
     }
-    TrialElection { later: Some(run_after_timeouts(cluster, node).last), ..trial }
+    TrialElection { after_other_timeouts: Some(run_after_timeouts(cluster, node).last), ..trial }
 }
 
 /// Like [`run`], after the timers of the other nodes have fired, so that they no longer wait for a leader.
@@ -55,10 +55,10 @@ pub(super) fn campaigns(cluster: &dyn Simulation, node: NodeId) -> bool {
 
 /// The election timer of a node, and its due time.
 pub(super) fn election_timer(node: &NodeFacts) -> Option<(&'static Timer, u64)> {
-    if !node.up || node.status.doing == Activity::Leads {
+    if !node.up || node.status.activity == Activity::Leading {
         return None;
     }
-    let not_heartbeat = node.timers.iter().find(|(timer, _)| !timer.beats);
+    let not_heartbeat = node.timers.iter().find(|(timer, _)| !timer.is_heartbeat);
     not_heartbeat.or(node.timers.first()).copied()
 }
 
@@ -80,7 +80,7 @@ fn recovered(cluster: &dyn Simulation) -> Box<dyn Simulation> {
 /// Times a node out until it has the highest term, so that no vote which is already cast affects its next election.
 /// If a mere timeout makes it leader, votes do not matter, and the cluster stays as it is.
 fn with_highest_term(sim: Box<dyn Simulation>, node: NodeId) -> Box<dyn Simulation> {
-    let highest = sim.config().all().map(|other| sim.node(other).epoch).max().unwrap_or(0);
+    let highest = sim.config().node_ids().map(|other| sim.node(other).epoch).max().unwrap_or(0);
     let lag = highest - sim.node(node).epoch;
 
     let mut later = sim.fork();
@@ -94,13 +94,13 @@ fn with_highest_term(sim: Box<dyn Simulation>, node: NodeId) -> Box<dyn Simulati
 /// correct that.
 fn hold_elections(mut sim: Box<dyn Simulation>, node: NodeId) -> TrialElection {
     let first = hold_election(&mut *sim, node);
-    let last = if first.won.is_some() { first.clone() } else { hold_election(&mut *sim, node) };
-    TrialElection { node, first, last, later: None }
+    let last = if first.won_term.is_some() { first.clone() } else { hold_election(&mut *sim, node) };
+    TrialElection { node, first, last, after_other_timeouts: None }
 }
 
 /// Fires a candidate's timer, and delivers the messages of its election until it leads or none is left.
 fn hold_election(sim: &mut dyn Simulation, node: NodeId) -> ElectionResult {
-    let start = sim.step();
+    let start = sim.step_count();
     let mut result = ElectionResult::default();
     if time_out(sim, node).is_none() {
         return result;
@@ -109,7 +109,7 @@ fn hold_election(sim: &mut dyn Simulation, node: NodeId) -> ElectionResult {
     result.votes.insert(node);
     for _ in 0..MAX_DELIVERIES {
         if leads(sim, node) {
-            result.won = Some(sim.node(node).epoch);
+            result.won_term = Some(sim.node(node).epoch);
             break;
         }
         let Some(step) = deliver_next(sim, node, start) else { break };
@@ -122,10 +122,13 @@ fn hold_election(sim: &mut dyn Simulation, node: NodeId) -> ElectionResult {
 
 /// Delivers a message to or from the candidate that was sent after the step `start`.
 fn deliver_next(sim: &mut dyn Simulation, candidate: NodeId, start: u64) -> Option<Step> {
-    let mut messages: Vec<_> = sim.flights().into_iter().map(|flight| flight.shared_message()).collect();
+    let mut messages: Vec<_> =
+        sim.messages_in_flight().into_iter().map(|flight| flight.shared_message()).collect();
     messages.retain(|message| {
         let involves_candidate = message.from() == candidate || message.to() == candidate;
-        message.step() > start && involves_candidate && sim.check(&Event::Deliver(message.id())).is_ok()
+        message.sent_in_step() > start
+            && involves_candidate
+            && sim.check(&Event::Deliver(message.id())).is_ok()
     });
 
     // Requests go first, and then replies by rising term.
@@ -151,7 +154,7 @@ fn record_reply(step: &Step, voter: NodeId, protocol: &str, result: &mut Electio
 
 /// Whether a reply grants what was asked, or `None` if the message is no such reply.
 fn is_granted(reply: &dyn AnyEnvelope) -> Option<bool> {
-    let outcome_field = reply.kind().tells;
+    let outcome_field = reply.kind().outcome_field;
     match reply.field(outcome_field) {
         Some(Datum::Flag(granted)) => Some(granted),
         _ => None,
@@ -163,7 +166,7 @@ fn cause_of_denial(reason: &Reason, protocol: &str) -> UiText {
     let text = reason.text(protocol);
     let key = format!("{}.cause", text.key);
     let catalog = Language::default().catalog();
-    if reason.broken.is_some() || !catalog.has(&key) || catalog.get(&key).is_empty() {
+    if reason.bug.is_some() || !catalog.has(&key) || catalog.get(&key).is_empty() {
         return text;
     }
     UiText { key: key.into(), ..text }
@@ -172,12 +175,12 @@ fn cause_of_denial(reason: &Reason, protocol: &str) -> UiText {
 /// Fires a node's election timer. If a bug lets the node name a leader, it names itself.
 fn time_out(sim: &mut dyn Simulation, node: NodeId) -> Option<Step> {
     let (timer, _) = election_timer(&sim.node(node))?;
-    let named = if sim.choices(timer).contains(node) { Some(node) } else { None };
-    apply(sim, &Event::Fire(node, timer, named))
+    let named = if sim.timeout_choices(timer).contains(node) { Some(node) } else { None };
+    apply(sim, &Event::Timeout(node, timer, named))
 }
 
 fn leads(sim: &dyn Simulation, node: NodeId) -> bool {
-    sim.node(node).status.doing == Activity::Leads
+    sim.node(node).status.activity == Activity::Leading
 }
 
 /// Applies an event without letting time pass.

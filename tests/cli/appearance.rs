@@ -28,7 +28,7 @@ fn without_colors_reverse_video_and_bold_are_used() {
     ] {
         let arguments = [&["--lang", "en", "lab", "paxos"], arguments].concat();
         let mut terminal = Terminal::start(state.path(), &arguments, names);
-        terminal.see("step 0");
+        terminal.wait_for("step 0");
         terminal.get("c\r", "in flight");
         let styles = styles(&terminal.bytes());
         let colour = |number: &u16| matches!(number, 30..=38 | 40..=48 | 90..=97 | 100..=107);
@@ -54,12 +54,12 @@ fn is_coloured(cell: &Cell) -> bool {
 fn screens(state: &std::path::Path, arguments: &[&str], names: &[(&str, &str)]) -> [Terminal; 3] {
     let start = |what: &[&str]| Terminal::home(state, &[&["--lang", "en"], what, arguments].concat(), names);
     let mut home = start(&[]);
-    home.see("Raft lab");
+    home.wait_for("Raft lab");
     let mut lab = start(&["lab", "raft"]);
-    lab.see("step 0");
+    lab.wait_for("step 0");
     lab.get("1t3k   ", "step 5");
     let mut lesson = start(&["learn", "quorum", "--task", "rooms"]);
-    lesson.see("starts another election");
+    lesson.wait_for("starts another election");
     [home, lab, lesson]
 }
 
@@ -125,7 +125,7 @@ fn ground(terminal: &Terminal) -> Color {
 fn a_key_goes_through_all_themes_and_the_last_one_is_remembered() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Practice");
+    terminal.wait_for("Practice");
     let dark = ground(&terminal);
     assert_ne!(dark, Color::Default);
     terminal.get("M", "Light theme");
@@ -137,7 +137,7 @@ fn a_key_goes_through_all_themes_and_the_last_one_is_remembered() {
     for name in ["High-contrast", "Monochrome", "Dark"] {
         terminal.choose(&format!("{name} theme"), "? help");
         terminal.miss("esc close");
-        terminal.see(&format!("{name} theme"));
+        terminal.wait_for(&format!("{name} theme"));
     }
     assert_eq!(ground(&terminal), dark);
     terminal.quit();
@@ -185,7 +185,7 @@ fn without_motion_an_event_is_one_frame() {
     for (arguments, names) in [(&["--no-motion"][..], &[][..]), (&[], &[("NO_MOTION", "1")])] {
         let arguments = [&["--lang", "en", "lab", "raft"], arguments].concat();
         let mut terminal = Terminal::start(state.path(), &arguments, names);
-        terminal.see("step 0");
+        terminal.wait_for("step 0");
         terminal.get("1", "step 0");
         terminal.rest();
         let before = pictures(&terminal);
@@ -232,7 +232,7 @@ fn terminal_multiplexers_get_supported_features() {
     let state = folder();
     let lab = |names: &[(&str, &str)]| {
         let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "raft"], names);
-        terminal.see("step 0");
+        terminal.wait_for("step 0");
         terminal
     };
     // GNU screen passes on what the outer terminal reports; tmux supports what that does.
@@ -258,7 +258,7 @@ fn terminal_multiplexers_get_supported_features() {
 /// Opens the Raft lab in English, in a terminal with these environment variables.
 fn lab_in(state: &std::path::Path, names: &[(&str, &str)]) -> Terminal {
     let mut terminal = Terminal::start(state, &["--lang", "en", "lab", "raft"], names);
-    terminal.see("? help");
+    terminal.wait_for("? help");
     terminal
 }
 
@@ -330,7 +330,7 @@ fn a_silent_terminal_loses_no_key() {
 /// A lab in a terminal that has received both queries, and answers only what the test types.
 fn silent_lab(state: &std::path::Path) -> Terminal {
     let mut terminal = Terminal::start(state, &["--lang", "en", "lab", "raft"], &[("SILENT", "1")]);
-    terminal.see("step 0");
+    terminal.wait_for("step 0");
     terminal
 }
 
@@ -365,9 +365,9 @@ fn an_answer_does_not_reach_the_shell_after_a_quick_quit() {
     let script = r#""$0" --state-dir . --lang en lab raft; echo ended; read -r line; echo "read <$line>""#;
     let arguments = ["-c", script, env!("CARGO_BIN_EXE_synod")];
     let mut terminal = Terminal::of("sh", state.path(), &arguments, &[("SILENT", "1")]);
-    terminal.see("step 0");
+    terminal.wait_for("step 0");
     send_apart(&mut terminal, &["q", "\x1b]11;rgb:ffff/ffff/ffff\x07\x1b[1;2R"]);
-    terminal.see("ended");
+    terminal.wait_for("ended");
     terminal.get("typed\r", "read <typed>");
 }
 

@@ -1,7 +1,7 @@
 //! Difficult environments: scripts that would write files, endless input, invalid files, and output that no one reads.
 
 use crate::commands::{ELECTION, Place};
-use crate::common::program::{self, ProcessOutput, finish, isolated};
+use crate::common::program::{self, ProcessOutput, isolated_command, run_to_end};
 #[cfg(unix)]
 use crate::common::pty;
 use crate::common::tier::by_tier;
@@ -70,7 +70,7 @@ fn file_errors_are_reported_in_the_users_language() {
     let place = Place::new();
     let said = program::run(&place.path("state"), &place.path("."), "zh", &["play", "."], "").refused();
     assert_eq!(said, "synod: 无法读取 .：该路径是目录。\n");
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.args(["--lang", "en", "rules", "raft"]).env("SYNOD_STATE_DIR", "");
     command.envs(["HOME", "XDG_STATE_HOME", "APPDATA"].map(|name| (name, place.path("home"))));
     ProcessOutput::of(command.output().unwrap()).good();
@@ -88,7 +88,7 @@ fn a_closed_pipe_ends_it_quietly() {
         drop(reader);
         let mut command = place.bare();
         command.args(arguments).stdout(writer);
-        let done = finish(command, "");
+        let done = run_to_end(command, "");
         assert!(done.code == Some(0) && done.err.is_empty(), "{arguments:?}: {done:?}");
     }
     assert!(place.read("t").ends_with('\n'), "the trace is written all the same");
@@ -101,10 +101,10 @@ fn a_plain_lesson_stops_asking_when_its_output_is_closed() {
     for lesson in ["quorum --task rooms", "raft-replicate"] {
         let state = tempfile::tempdir().unwrap();
         let pipeline = format!("yes junk | \"$0\" learn {lesson} --plain | head -n 100");
-        let mut command = isolated("sh");
+        let mut command = isolated_command("sh");
         command.args(["-c", &pipeline, env!("CARGO_BIN_EXE_synod")]).env("SYNOD_STATE_DIR", state.path());
         command.env("LC_ALL", "C").stdout(std::process::Stdio::piped());
-        assert_eq!(finish(command, "").out.lines().count(), 100, "{lesson}");
+        assert_eq!(run_to_end(command, "").out.lines().count(), 100, "{lesson}");
     }
 }
 
@@ -119,15 +119,15 @@ fn a_full_disk_is_reported_and_stops_nothing() {
         pty::Terminal::of("bash", state.path(), &["-c", &start], &[])
     };
     let mut lab = full("lab raft");
-    lab.see("Every node starts as a follower");
+    lab.wait_for("Every node starts as a follower");
     lab.get("2k", "n2 crashes");
     lab.get(":save run.synod\r", "Cannot write run.synod");
     lab.get("3k", "n3 crashes");
     lab.quit();
     let mut lesson = full("learn kill-a-leader --task successor");
-    lesson.see("Your progress was not saved");
+    lesson.wait_for("Your progress was not saved");
     lesson.get("H", "What makes a follower");
-    lesson.see("Your progress was not saved");
+    lesson.wait_for("Your progress was not saved");
     lesson.quit();
 }
 
@@ -182,10 +182,10 @@ fn a_full_disk_keeps_the_last_run_and_saving_resumes_when_there_is_room() {
         let start =
             format!("ulimit -S -f 0; exec '{program}' --state-dir '{}' --lang en lab raft", folder.display());
         let mut lab = pty::Terminal::of("bash", state.path(), &["-c", &start], &[]);
-        lab.see("Every node starts as a follower");
+        lab.wait_for("Every node starts as a follower");
         lab.get("3k", "n3 crashes");
         lab.get("1k", "n1 crashes");
-        lab.see("not saved");
+        lab.wait_for("not saved");
         lab
     };
     let last = || {
@@ -262,7 +262,7 @@ fn a_closed_pipe_does_not_change_the_exit_status() {
         drop(reader);
         let mut command = place.bare();
         command.args(line.split(' ')).stdout(writer);
-        let output = finish(command, "");
+        let output = run_to_end(command, "");
         assert_eq!(output.code, Some(status), "{line}: {output:?}");
     }
 }
@@ -297,5 +297,5 @@ fn foreign_files_among_the_catalogs_are_ignored() {
     }
     let mut command = place.bare();
     command.arg("progress").env("SYNOD_CATALOG_DIR", "texts");
-    finish(command, "").good();
+    run_to_end(command, "").good();
 }

@@ -3,7 +3,7 @@
 //! The tests run the real program, each in its own folder. No input makes it panic, print more than two lines of
 //! errors, or leave an incomplete file.
 
-use crate::common::program::{self, ProcessOutput, finish};
+use crate::common::program::{self, ProcessOutput, run_to_end};
 use serde_json::Value;
 use std::path::PathBuf;
 use std::process::Command;
@@ -51,7 +51,7 @@ impl Place {
 
     /// The program in this folder.
     pub fn bare(&self) -> Command {
-        program::bare(&self.path("state"), self.0.path())
+        program::synod_command(&self.path("state"), self.0.path())
     }
 
     pub fn synod(&self, arguments: &[&str]) -> ProcessOutput {
@@ -62,7 +62,7 @@ impl Place {
     pub fn fed(&self, arguments: &[&str], input: &str) -> ProcessOutput {
         let mut command = self.bare();
         command.args(["--lang", "en"]).args(arguments);
-        finish(command, input)
+        run_to_end(command, input)
     }
 
     /// Plays a script from the file `s`.
@@ -257,7 +257,7 @@ fn the_language_can_be_chosen() {
     let chinese = |names: &[(&str, &str)], arguments: &[&str]| {
         let mut command = place.bare();
         command.args(["play", "s"]).args(arguments).envs(names.iter().copied());
-        let done = finish(command, "");
+        let done = run_to_end(command, "");
         let (said, erred) = (done.out.contains("n1 宕机"), done.err.contains("未知命令 `crahs`"));
         assert!(done.code == Some(2) && said == erred, "{done:?}");
         said
@@ -460,7 +460,7 @@ fn lists_are_text_or_json() {
         assert!(rows.iter().all(|row| row["protocol"] == "raft"));
         let mut command = place.bare();
         command.args([list, "--lang", "zh", "--json"]);
-        let chinese: Value = serde_json::from_str(&finish(command, "").good()).unwrap();
+        let chinese: Value = serde_json::from_str(&run_to_end(command, "").good()).unwrap();
         assert!(chinese.as_array().unwrap().len() > rows.len(), "both protocols");
         assert!(!chinese.to_string().is_ascii());
     }

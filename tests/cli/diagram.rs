@@ -84,13 +84,13 @@ fn a_paxos_run_reads_like_a_textbook() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_step_of_every_protocol_is_in_exactly_one_row() {
     for entry in PROTOCOLS {
-        let (name, value) = (entry.profile.name, (entry.profile.wish)(1));
+        let (name, value) = (entry.profile.name, (entry.profile.default_command)(1));
         let script = format!(
             "cluster {name} nodes=4 seed=7\nrun 400ms\nrequest n1 {value}\nduplicate m1\nrun 300ms\ncrash n2\n\
              cut n1,n2 | n3,n4\nrun 700ms\nheal\nrestart n2\nrun 500ms\n"
         );
         // In a protocol with timers, the first message has arrived long ago.
-        let has_traffic = entry.profile.timers.iter().any(|timer| timer.beats);
+        let has_traffic = entry.profile.timers.iter().any(|timer| timer.is_heartbeat);
         let script = if has_traffic { script.replace("duplicate m1\n", "") } else { script };
         let folder = tempfile::tempdir().unwrap();
         let played = run(folder.path(), folder.path(), "en", &["play", "-"], &script).out;

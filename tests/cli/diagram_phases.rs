@@ -3,7 +3,7 @@
 use crate::common::program::assert_in_order;
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::diagram::{attempt, diagram, svg_parts};
 use std::collections::BTreeSet;
@@ -112,7 +112,7 @@ fn numbers(element: &str, attribute: &str) -> Vec<f32> {
 }
 
 /// A run with partitions, crashes and long values, in which every command is possible.
-fn random_script(protocol: &str, random: &mut Numbers) -> String {
+fn random_script(protocol: &str, random: &mut Rng) -> String {
     let mut script = format!("cluster {protocol} nodes={}\n", 3 + random.below(5));
     let mut session = Session::from_script(&script).unwrap().0;
     for _ in 0..14 {
@@ -131,7 +131,7 @@ fn random_script(protocol: &str, random: &mut Numbers) -> String {
 
 #[test]
 fn in_random_runs_every_row_keeps_its_arrows_and_has_its_label_above_them() {
-    let mut random = Numbers(11);
+    let mut random = Rng(11);
     let mut arrows = 0;
     for protocol in ["raft", "paxos", "multi-paxos"].repeat(by_tier(1, 30)) {
         let script = random_script(protocol, &mut random);
@@ -180,7 +180,7 @@ fn extent_of(label: &str) -> (Range<f32>, f32) {
 #[test]
 fn no_two_labels_overlap() {
     const FONT_SIZE: f32 = 14.0;
-    let mut random = Numbers(12);
+    let mut random = Rng(12);
     let mut scripts = vec![include_str!("../fixtures/crowded-labels.synod").to_string()];
     for protocol in ["raft", "paxos", "multi-paxos"].repeat(by_tier(1, 30)) {
         scripts.push(random_script(protocol, &mut random));

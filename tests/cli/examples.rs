@@ -1,7 +1,7 @@
 //! Examples that users copy: scripts run to completion and meet their expectations, and commands in the help are valid.
 
 use crate::common::folders::paths_in;
-use crate::common::program::{isolated, run};
+use crate::common::program::{isolated_command, run};
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
@@ -18,7 +18,7 @@ fn every_script_meets_its_expectations() {
     }
     let state = tempfile::tempdir().unwrap();
     for script in examples.into_iter().chain(incidents) {
-        let output = isolated(env!("CARGO_BIN_EXE_synod"))
+        let output = isolated_command(env!("CARGO_BIN_EXE_synod"))
             .args(["--lang", "en", "play", "--quiet"])
             .env("SYNOD_STATE_DIR", state.path())
             .arg(&script)

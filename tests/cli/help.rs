@@ -1,7 +1,7 @@
 //! Help, lists and errors of the command line in the user's language.
 
 use crate::commands::Place;
-use crate::common::program::{assert_in_order, finish};
+use crate::common::program::{assert_in_order, run_to_end};
 use crate::common::tier::in_parallel;
 use std::collections::BTreeSet;
 use synod::i18n::Language;
@@ -57,7 +57,7 @@ fn help(place: &Place, language: &str) -> Vec<String> {
     in_parallel(names, |name| {
         let mut command = place.bare();
         command.arg("help").args(name.split_whitespace()).args(["--lang", language]);
-        finish(command, "").good()
+        run_to_end(command, "").good()
     })
 }
 
@@ -67,7 +67,7 @@ fn the_main_help_fits_on_one_screen_and_lists_every_command() {
     for language in Language::codes() {
         let mut command = place.bare();
         command.args(["--help", "--lang", language]);
-        let help = finish(command, "").good();
+        let help = run_to_end(command, "").good();
         assert!(help.lines().count() <= 30 && help.lines().all(|line| width(line) <= 80), "{help}");
     }
 
@@ -120,7 +120,7 @@ fn heavy_every_command_has_examples_that_run() {
         for example in examples {
             let mut command = place.bare();
             command.args(arguments(example).iter().skip(1));
-            let done = finish(command, "");
+            let done = run_to_end(command, "");
             // An interactive command gets as far as it can without a user, and finding a bug is a verdict.
             let is_verdict = done.code == Some(1) && name == "what-if" && example.contains("--bug");
             assert!(
@@ -176,7 +176,7 @@ fn argument_errors_are_reported_in_the_users_language() {
         (&["--lang", "en", "measure", "--json", "--csv"], "`--json` cannot be used with `--csv`."),
     ] {
         let mut command = place.bare();
-        let refused = finish(
+        let refused = run_to_end(
             {
                 command.args(arguments);
                 command
@@ -205,7 +205,7 @@ fn an_invalid_number_is_reported_with_its_option_and_the_valid_range() {
     ] {
         let mut command = place.bare();
         command.args(arguments.split(' '));
-        let refused = finish(command, "").refused();
+        let refused = run_to_end(command, "").refused();
         assert!(refused.starts_with(&format!("synod: {message}")), "{arguments}: {refused}");
     }
 }
@@ -216,7 +216,7 @@ fn commands_is_a_synonym_for_the_topic_lines() {
     let [commands, lines] = ["commands", "lines"].map(|topic| {
         let mut command = place.bare();
         command.args(["help", topic]);
-        finish(command, "").good()
+        run_to_end(command, "").good()
     });
     assert!(commands.contains("deliver"), "{commands}");
     assert_eq!(commands, lines);
@@ -228,7 +228,7 @@ fn lists_are_in_the_readers_language() {
     let list = |arguments: &[&str]| {
         let mut command = place.bare();
         command.args(arguments).args(["--lang", "zh"]);
-        finish(command, "").good()
+        run_to_end(command, "").good()
     };
     let facts = list(&["facts"]);
     for kind in ["节点列表", "数字或 none", "布尔值", "'follower', 'candidate' 或 'leader'"] {
@@ -258,7 +258,7 @@ fn paxos_and_multi_paxos_each_have_their_own_question_about_deciding() {
 
 #[test]
 fn every_command_that_takes_a_link_says_which_direction_it_means() {
-    let session = crate::common::sessions::played("cluster raft");
+    let session = crate::common::sessions::session_from_script("cluster raft");
     let mut verbs = BTreeSet::new();
     for (verb, forms) in synod::sim::script::ALL_FORMS.iter() {
         // Only a link can also be written with a hyphen.

@@ -3,7 +3,7 @@
 //! Each must get the verdict of its plain form. A form with a name that synod cannot know may instead get a message that
 //! names the option to add, and must get that verdict with the option.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::history_notations::check;
 use serde_json::{Value, json};
@@ -40,7 +40,7 @@ struct Operation {
 }
 
 /// Operations on a store, which may lose writes and invent results.
-fn random_history(random: &mut Numbers) -> Vec<Operation> {
+fn random_history(random: &mut Rng) -> Vec<Operation> {
     use Kind::{Cas, Delete, Read, Write};
 
     let is_faulty = random.below(3) > 0;
@@ -145,7 +145,7 @@ struct Log<'a> {
 }
 
 impl<'a> Log<'a> {
-    fn random(history: &'a [Operation], random: &mut Numbers) -> Log<'a> {
+    fn random(history: &'a [Operation], random: &mut Rng) -> Log<'a> {
         let mut log =
             Log { history, columns: Vec::new(), options: Vec::new(), has_events: random.below(4) == 0 };
         log.add_client_and_times(random);
@@ -184,7 +184,7 @@ impl<'a> Log<'a> {
     }
 
     /// Decides whether to use a name that needs this option.
-    fn dares(&mut self, option: [&'static str; 2], random: &mut Numbers) -> bool {
+    fn dares(&mut self, option: [&'static str; 2], random: &mut Rng) -> bool {
         let dares = random.below(6) == 0;
         if dares {
             self.options.extend(option);
@@ -192,7 +192,7 @@ impl<'a> Log<'a> {
         dares
     }
 
-    fn add_client_and_times(&mut self, random: &mut Numbers) {
+    fn add_client_and_times(&mut self, random: &mut Rng) {
         self.add(
             random.one_of(&["client", "ClientId", "thread", "worker", "threadName", "conn", "客户端"]),
             |it| json!(it.client),
@@ -229,7 +229,7 @@ impl<'a> Log<'a> {
         );
     }
 
-    fn add_arguments(&mut self, random: &mut Numbers) {
+    fn add_arguments(&mut self, random: &mut Rng) {
         let [operation, mut key, expected, written, mut read] = random.one_of(&[
             ["op", "key", "expected", "value", "value"],
             ["operation", "Key", "old", "new", "result"],
@@ -279,7 +279,7 @@ impl<'a> Log<'a> {
     }
 
     /// The keys may differ only in a second column.
-    fn add_key(&mut self, heading: &str, random: &mut Numbers) {
+    fn add_key(&mut self, heading: &str, random: &mut Rng) {
         if self.dares(["--column", "bucket=key"], random) {
             self.add("bucket", |it| json!(it.key));
             self.add(heading, |_| json!("k"));
@@ -288,7 +288,7 @@ impl<'a> Log<'a> {
         }
     }
 
-    fn add_status(&mut self, random: &mut Numbers) {
+    fn add_status(&mut self, random: &mut Rng) {
         let (name, words) = if self.dares(["--status", "fine=ok"], random) {
             ("status", ["fine", "fine", "fine", "fail", "timeout"])
         } else if self.dares(["--status", "{}=ok"], random) {
@@ -401,7 +401,7 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
     let check = |log: &[u8], options: &[&str]| check(log, &[options, &settled].concat());
     let mut verdicts = Vec::new();
     for seed in 0..by_tier(8, 600) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let history = random_history(&mut random);
         let plain = plain_form(&history);
         let verdict = check(plain.as_bytes(), &[]).code;

@@ -1,7 +1,7 @@
 //! `synod linearizable` gives no verdict that rests on a guess, and its advice leads to one.
 
 use crate::common::program::{ProcessOutput, synod};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::in_parallel;
 use crate::history_notations::report;
 use Advice::{Add, Edit};
@@ -297,16 +297,16 @@ fn fewer_concurrent_operations_settle_a_search_that_ran_out_of_time() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn many_failed_writes_do_not_hide_a_plain_stale_read() {
-    let mut numbers = Numbers(1);
+    let mut rng = Rng(1);
     let mut rows = vec![format!("{HEADER},status")];
     for round in 0..400 {
         let (start, end) = (10 * round, 10 * round + 5);
         for client in 0..4 {
-            let value = numbers.below(5);
+            let value = rng.below(5);
             rows.push(format!("W{client},{start},{end},put,x,{value},ok"));
             rows.push(format!("R{client},{start},{end},get,x,{value},ok"));
         }
-        rows.push(format!("F,{start},{end},put,x,{},failed", numbers.below(5)));
+        rows.push(format!("F,{start},{end},put,x,{},failed", rng.below(5)));
     }
     rows.push("A,5000,5001,put,x,old,ok\nA,5002,5003,put,x,new,ok\nB,5004,5005,get,x,old,ok".into());
     assert_status(&rows.join("\n"), "", FAILS);

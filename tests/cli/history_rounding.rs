@@ -1,7 +1,7 @@
 //! `synod linearizable` on logs whose stamps and durations are rounded, missing or without a unit.
 
 use crate::common::program::synod;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use crate::history_notations::{check, report};
 use serde_json::json;
@@ -145,12 +145,12 @@ fn two_swapped_lines_of_a_logger_do_not_show_starts() {
 
 /// Many clients write and read a register within each millisecond, and the last read returns `value`.
 fn crowded_log(value: &str) -> String {
-    let mut numbers = Numbers(1);
+    let mut rng = Rng(1);
     let mut log = String::from("client,start,latency_ms,op,value\n");
     let mut current = 0;
     for call in 0..600_u64 {
-        let is_write = call == 0 || numbers.below(2) == 0;
-        current = if is_write { numbers.below(20) } else { current };
+        let is_write = call == 0 || rng.below(2) == 0;
+        current = if is_write { rng.below(20) } else { current };
         let (operation, time) = (if is_write { "put" } else { "get" }, 1_799_020_800_000 + call / 6);
         log += &format!("c{call},{time},0,{operation},{current}\n");
     }
@@ -252,14 +252,14 @@ fn the_advice_is_also_in_chinese() {
 /// A log of a correct register with calls of under a millisecond. Each stamp and duration is cut off at its resolution,
 /// in microseconds.
 fn correct_log(seed: u64, stamp: &str, stamp_resolution: usize, duration_resolution: usize) -> String {
-    let mut numbers = Numbers(seed);
+    let mut rng = Rng(seed);
     let mut calls = Vec::new();
     for client in 0..3 {
         let mut end = 0;
         for _ in 0..10 {
-            let start = end + 1 + numbers.below(600);
-            let effect = start + numbers.below(450);
-            end = effect + numbers.below(450);
+            let start = end + 1 + rng.below(600);
+            let effect = start + rng.below(450);
+            end = effect + rng.below(450);
             calls.push((effect, client, start..end));
         }
     }
@@ -268,7 +268,7 @@ fn correct_log(seed: u64, stamp: &str, stamp_resolution: usize, duration_resolut
     let mut log = format!("initially 0\nclient,{stamp},duration_ms,op,value\n");
     let mut value = 0;
     for (_, client, span) in calls {
-        let is_write = numbers.below(2) == 0;
+        let is_write = rng.below(2) == 0;
         value += usize::from(is_write);
         let operation = if is_write { "put" } else { "get" };
 

@@ -1,6 +1,6 @@
 //! `synod linearizable` on logs with one time and a duration in each row. That *stamp* may be the start or the end.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::in_parallel;
 use crate::history_notations::{check, report};
 use serde_json::json;
@@ -20,8 +20,8 @@ struct Call {
 }
 
 /// The calls to a correct register. Each client waits for up to `max_pause` between two of them.
-fn correct_calls(numbers: &mut Numbers, max_pause: u64) -> Vec<Call> {
-    let mut below = |bound: u64| numbers.below(bound as usize) as u64;
+fn correct_calls(rng: &mut Rng, max_pause: u64) -> Vec<Call> {
+    let mut below = |bound: u64| rng.below(bound as usize) as u64;
     let mut effects = Vec::new();
     for client in 0..CLIENTS {
         let mut end = 0;
@@ -106,7 +106,7 @@ impl Case {
 
     /// The calls in the order of their ends, at which a program writes them.
     fn calls(&self) -> Vec<Call> {
-        let mut calls = correct_calls(&mut Numbers(self.seed), self.max_pause);
+        let mut calls = correct_calls(&mut Rng(self.seed), self.max_pause);
         if self.is_stale {
             add_stale_read(&mut calls);
         }

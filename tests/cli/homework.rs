@@ -119,13 +119,13 @@ fn a_resumed_lesson_asks_only_the_new_questions_that_lie_ahead() {
         learn(&place, "who", "");
         place.write("own.toml", with_new_question(before));
 
-        let lesson = Arc::new(Lesson::read(place.read("own.toml").as_bytes()).unwrap());
+        let lesson = Arc::new(Lesson::parse(place.read("own.toml").as_bytes()).unwrap());
         let name = lesson.record_name();
         let (mut store, _) = Progress::open(Some(&place.path("state")));
         let mut runner = Runner::new(lesson, Language::En).unwrap();
         runner.resume(store.lesson(&name).unwrap());
         while runner.skip().is_ok() {}
-        store.keep(&name, runner.record());
+        store.save_lesson(&name, runner.record());
 
         assert_eq!(reported(&place, &["finished", "not_asked"]), json!([1, not_asked]), "{before}");
     }

@@ -4,14 +4,14 @@ use crate::common::options::each_turned_on;
 use crate::common::program::{ProcessOutput, run};
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, sample};
 use std::sync::Arc;
 use synod::catalog::{Recording, Setup, TraceReader};
 use synod::history::History;
 use synod::history::timeline::Timeline;
 use synod::i18n::Language;
-use synod::model::{AdminCommand, Event, Groups, InjectedBug, NodeFacts, NodeId, Rule};
+use synod::model::{AdminCommand, Event, InjectedBug, NodeFacts, NodeId, PartitionGroups, Rule};
 use synod::session::describe;
 use synod::sim::Step;
 use synod::trace::trace;
@@ -21,7 +21,7 @@ use synod::trace::trace;
 pub mod student;
 
 pub fn read(lines: &str) -> Arc<Recording> {
-    Arc::new(TraceReader::text("run", lines).unwrap_or_else(|(line, trouble)| panic!("{line}: {trouble:?}")))
+    Arc::new(TraceReader::parse("run", lines).unwrap_or_else(|(line, error)| panic!("{line}: {error:?}")))
 }
 
 /// The line of the first wrong step, the rules that it cites (the violated one first), and its description.
@@ -32,8 +32,8 @@ pub fn wrong(recording: &Arc<Recording>) -> Option<(u32, Vec<&'static Rule>, Str
         let step = cluster.apply(&recorded.event, recorded.time).unwrap();
         let rules = step.reasons.iter().map(|reason| reason.rule).collect();
         let said =
-            || format!("{} {:?}", describe::line(0, &step, profile, Language::En.catalog()), step.broke);
-        (!step.is_correct()).then(|| (recorded.place.1, rules, said()))
+            || format!("{} {:?}", describe::line(0, &step, profile, Language::En.catalog()), step.violations);
+        (!step.is_correct()).then(|| (recorded.location.1, rules, said()))
     })
 }
 
@@ -48,37 +48,40 @@ pub type Broken = (u32, Vec<&'static str>);
 /// A random run of synod's own Raft. If an injected bug has an effect, the run ends there, and the result includes that
 /// line of its trace and the rows of the violated rules.
 pub fn own(setup: &Setup, seed: u64, most: usize) -> (Vec<(Event, u64)>, Option<Broken>) {
-    let mut numbers = Numbers(seed);
+    let mut rng = Rng(seed);
     let (mut sim, mut events, mut acted) = (setup.start().unwrap(), Vec::new(), None);
     while events.len() < most && acted.is_none() {
-        let chance = numbers.below(100);
+        let chance = rng.below(100);
         // No event is due if all nodes are down.
-        let (due, time) = sim.next().unwrap_or((Event::Restart(NodeId::FIRST), sim.time()));
-        let ids: Vec<_> = setup.config.all().collect();
-        let node = ids[numbers.below(ids.len())];
-        let flights = sim.flights();
-        let letter = (!flights.is_empty()).then(|| flights[numbers.below(flights.len())].letter.id());
-        let event = match (chance, letter) {
+        let (due, time) = sim.next_event().unwrap_or((Event::Restart(NodeId::FIRST), sim.time()));
+        let ids: Vec<_> = setup.config.node_ids().collect();
+        let node = ids[rng.below(ids.len())];
+        let flights = sim.messages_in_flight();
+        let message = (!flights.is_empty()).then(|| flights[rng.below(flights.len())].message.id());
+        let event = match (chance, message) {
             (0..15, _) => Event::Request(node, format!("x={chance}").as_str().into()),
             (15..18, _) => Event::Crash(node),
             (18..30, _) => Event::Restart(node),
             (30..34, Some(id)) => Event::Drop(id),
             (34..40, Some(id)) => Event::Duplicate(id),
             (40..53, Some(id)) => Event::Deliver(id),
-            (53, _) => Event::Order(node, AdminCommand::Compact),
+            (53, _) => Event::Admin(node, AdminCommand::Compact),
             (54, _) => Event::Read(node, "x".into(), "index"),
-            (55, _) => Event::Partition(Groups(vec![[node].into_iter().collect()])),
+            (55, _) => Event::Partition(PartitionGroups(vec![[node].into_iter().collect()])),
             (56..60, _) => Event::Heal(None),
-            (60, _) => Event::Fire(node, setup.profile().timers[0], None),
+            (60, _) => Event::Timeout(node, setup.profile().timers[0], None),
             _ => due,
         };
         let time = if chance > 60 { time } else { sim.time() };
         let mut right = sim.fork();
         let Ok(step) = sim.apply(&event, time) else { continue };
-        let broken = step.reasons.iter().filter(|reason| reason.broken.is_some());
+        let broken = step.reasons.iter().filter(|reason| reason.bug.is_some());
         let rows: Vec<_> = broken.map(|reason| reason.rule.row).collect();
         if !rows.is_empty() {
-            setup.broken.iter().for_each(|on| drop(right.apply(&Event::Mend(on), right.time()).unwrap()));
+            setup
+                .injected_bugs
+                .iter()
+                .for_each(|on| drop(right.apply(&Event::FixBug(on), right.time()).unwrap()));
             // The bug may have caused the event itself.
             let differs = right.apply(&event, time).map_or(true, |right| differs(&step, &right));
             acted = differs.then(|| (events.len() as u32 + 2, rows));
@@ -91,15 +94,16 @@ pub fn own(setup: &Setup, seed: u64, most: usize) -> (Vec<(Event, u64)>, Option<
 /// Whether a step produced a state or a reply that the rules do not allow. Committing later is allowed.
 fn differs(step: &Step, right: &Step) -> bool {
     let said = |step: &Step| {
-        let answers = step.sent.iter().filter(|letter| letter.kind().line.ends_with("-reply"));
+        let answers = step.sent.iter().filter(|letter| letter.kind().script_name.ends_with("-reply"));
         answers.map(|letter| letter.fields()).collect::<Vec<_>>()
     };
-    let [(before, is), (_, by)] = [step, right].map(|step| step.change.clone().unwrap());
+    let [(before, is), (_, by)] = [step, right].map(|step| step.before_and_after.clone().unwrap());
     let [before, commit, most] =
         [&before, &is, &by].map(|node| node.field("commit_index").unwrap().to_string());
     let [before, commit, most] = [before, commit, most].map(|index| index.parse::<u64>().unwrap());
     let state = |node: &NodeFacts| {
-        let others = node.traced().filter(|(name, _)| !["commit_index", "last_applied"].contains(name));
+        let others =
+            node.traced_fields().filter(|(name, _)| !["commit_index", "last_applied"].contains(name));
         others.collect::<Vec<_>>()
     };
     let commits = commit > most || commit < before.min(most);
@@ -112,14 +116,14 @@ fn traced(setup: &Setup, events: &[(Event, u64)]) -> Arc<Recording> {
 
 pub fn written(setup: &Setup, events: &[(Event, u64)]) -> String {
     let mut history = History::new(setup.start().unwrap());
-    events.iter().for_each(|(event, time)| drop(history.act(event, *time, false).unwrap()));
+    events.iter().for_each(|(event, time)| drop(history.apply(event, *time, false).unwrap()));
     trace(&history, history.cursor())
 }
 
 pub fn setup(option: &str, broken: &[&'static InjectedBug]) -> Setup {
     let mut setup = Setup::new(synod::catalog::protocol("raft").unwrap());
     setup.set("option", option).unwrap();
-    setup.broken = broken.to_vec();
+    setup.injected_bugs = broken.to_vec();
     setup
 }
 
@@ -152,7 +156,7 @@ fn each_bug_is_found_at_its_step() {
     let mut failed = Vec::new();
     for rule in sample(profile.rules, 12) {
         let judged = |it: &&&InjectedBug| !is_beyond(it) && !ANSWERS.contains(&it.name);
-        for bug in rule.breakages.iter().filter(judged) {
+        for bug in rule.bugs.iter().filter(judged) {
             let setup = setup("batch=1", &[bug]);
             // A leader that counts log lengths may just commit late, which is allowed.
             let may_be_right = bug.name.starts_with("length-confirm");
@@ -383,7 +387,7 @@ fn a_restarted_server_rebuilds_the_same_store() {
     let recording = read(&lines.join("\n"));
     let mut cluster = Setup::of_recording(recording.clone()).unwrap().start().unwrap();
     for recorded in recording.steps() {
-        let (_, server) = cluster.apply(&recorded.event, recorded.time).unwrap().change.unwrap();
+        let (_, server) = cluster.apply(&recorded.event, recorded.time).unwrap().before_and_after.unwrap();
         let [commit, store] = ["commit_index", "store"].map(|name| server.field(name).unwrap().to_string());
         assert!(commit == "0" || store.contains(&commit), "{commit} {store}");
     }
@@ -396,13 +400,13 @@ fn names_like_n1_are_kept_and_unsent_messages_have_their_text() {
     let recording = read(&run);
     assert_eq!((recording.describe_renaming().len(), recording.lines()), (0, run.lines().count() as u64 - 1));
     let mut history = History::new(Setup::of_recording(recording.clone()).unwrap().start().unwrap());
-    recording.steps().iter().for_each(|step| drop(history.act(&step.event, step.time, false).unwrap()));
+    recording.steps().iter().for_each(|step| drop(history.apply(&step.event, step.time, false).unwrap()));
     let trail = Timeline::of(&history);
     let is_told = |number: &u64| {
         let arrives = matches!(trail.moment(*number).unwrap().event, Event::Deliver(_));
         !arrives || trail.message(*number).is_some()
     };
-    assert!((1..=trail.here()).all(|number| is_told(&number)));
+    assert!((1..=trail.current_step_number()).all(|number| is_told(&number)));
 }
 
 #[test]
@@ -480,7 +484,7 @@ fn the_lab_opens_a_file_for_each_server() {
         std::fs::write(state.path().join(server), lines.join("\n")).unwrap();
     }
     let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "s0", "s1", "s2"], &[]);
-    terminal.see("The first step that Raft does not allow is at");
+    terminal.wait_for("The first step that Raft does not allow is at");
     terminal.quit();
 }
 
@@ -489,7 +493,7 @@ fn the_lab_opens_a_file_for_each_server() {
 fn home_leads_to_judge() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Start the course");
+    terminal.wait_for("Start the course");
     terminal.get("/check your raft", "Record a trace from your own Raft");
     terminal.get("\r", "Finding a bug in a Raft trace");
     terminal.quit();

@@ -184,7 +184,7 @@ fn names_need_not_be_utf_8() {
 
     let mut command = place.bare();
     command.arg("judge").arg(folder);
-    let output = crate::common::program::finish(command, "");
+    let output = crate::common::program::run_to_end(command, "");
     assert!(
         output.out.contains("\\xcd\\xf5  violates") && output.out.contains("\\xd5\\xc5  right"),
         "{output:?}"

@@ -135,7 +135,7 @@ fn every_lesson_is_reported_from_its_first_text_to_its_end() {
         for (index, task) in lesson.tasks.iter().enumerate() {
             match task.kind {
                 TaskKind::Act if lesson.is_mission(index) => {
-                    input.extend(task.lines().map(|command| format!("{}\n", command.line)));
+                    input.extend(task.commands().map(|command| format!("{}\n", command.command)));
                 }
                 TaskKind::Predict => input.push_str("1\n"),
                 // After the last hint, the solution is shown.
@@ -190,7 +190,7 @@ fn ctrl_c_ends_a_plain_lesson_in_process_1() {
     let command = [env!("CARGO_BIN_EXE_synod"), "--state-dir", ".", "--lang", "en", "learn", "--plain"];
     let arguments = [&options[..], &command].concat();
     let mut terminal = crate::common::pty::Terminal::of("unshare", state.path(), &arguments, &[]);
-    terminal.see("1 of ");
+    terminal.wait_for("1 of ");
     terminal.press("\x03");
     assert_eq!(terminal.end(), 130);
 }

@@ -35,9 +35,9 @@ fn select_deposit(terminal: &mut Terminal) {
 fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
     let state = folder();
     let mut terminal = Terminal::start(state.path(), &["--lang", language], &[]);
-    terminal.see(if language == "en" { "Start the course" } else { "开始" });
+    terminal.wait_for(if language == "en" { "Start the course" } else { "开始" });
     terminal.press(ENTER);
-    terminal.see("●○○○○");
+    terminal.wait_for("●○○○○");
     let (mut keys, start) = (0, Instant::now());
     while !terminal.text().contains(end) {
         terminal.rest();
@@ -90,7 +90,7 @@ fn plain_text_on_a_terminal_asks_the_exam_question_only_on_request() {
         let state = folder();
         let arguments = ["learn", "one-server", "--plain", "--task", "you-decide"];
         let mut terminal = Terminal::start(state.path(), &arguments, &[]);
-        terminal.see("Your turn.");
+        terminal.wait_for("Your turn.");
         terminal.press("hint\rhint\rhint\r");
 
         for pages_read in 0.. {

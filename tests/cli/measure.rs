@@ -4,7 +4,7 @@ use crate::commands::Place;
 use serde_json::Value;
 use std::sync::atomic::AtomicUsize;
 use synod::catalog::{Setup, protocol};
-use synod::measure::{Plan, Stopped, Values};
+use synod::measure::{MeasureError, Plan, Values};
 
 /// A write, and the time until its client gets the response.
 const WRITE: &str = "cluster passive nodes=3 seed=1\nrequest n1 x=1\nrun 100ms\n";
@@ -138,7 +138,7 @@ fn an_unfinished_run_has_no_value_even_if_a_whole_row_is_unfinished() {
     assert!(three["unfinished"] == 2 && three["values"][0].is_null() && five["unfinished"] == 0, "{json}");
 }
 
-fn play(lines: &[&str], threads: usize) -> Result<Values, Stopped> {
+fn play(lines: &[&str], threads: usize) -> Result<Values, MeasureError> {
     let setup = Setup::new(protocol("raft").unwrap());
     let plan = Plan::new(&setup, &["nodes=3,5", "option=timeouts=random,150..155"], 40).unwrap();
     plan.play(lines, "time", threads, &AtomicUsize::new(0))
@@ -160,7 +160,7 @@ fn threads_change_neither_values_nor_the_first_error() {
 #[test]
 fn a_run_ends_at_its_bound() {
     let setup = Setup::new(protocol("raft").unwrap());
-    let plan = Plan { most_events: 50, ..Plan::new(&setup, &[], 2).unwrap() };
+    let plan = Plan { max_events: 50, ..Plan::new(&setup, &[], 2).unwrap() };
     let stopped = |lines: &[&str]| plan.play(lines, "step", 1, &AtomicUsize::new(0)).err();
     assert!(stopped(&["step 50"]).is_none() && stopped(&["step 40", "step 11"]).is_some());
     assert!(stopped(&["step 50", "crash n1"]).is_some());

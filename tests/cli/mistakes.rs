@@ -1,7 +1,7 @@
 //! A mistaken command line or script command gets the one that was meant.
 
 use crate::commands::Place;
-use crate::common::program::{PYTHON, isolated};
+use crate::common::program::{PYTHON, isolated_command};
 use crate::common::tier::in_parallel;
 use crate::help::{arguments, readers_folder};
 
@@ -152,7 +152,7 @@ const SCRIPT_HINTS: &[(&str, &str)] = &[
 
 /// The error of a line, in English and without the options that tests usually add.
 fn error(place: &Place, line: &str) -> String {
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.args(arguments(line)).current_dir(place.path("")).env("LC_ALL", "C");
     let output = command.env("SYNOD_STATE_DIR", place.path("state")).output().unwrap();
     crate::common::program::ProcessOutput::of(output).refused()

@@ -29,7 +29,7 @@ fn every_finished_lesson_of_every_release_stays_finished_and_keeps_its_answers()
         record.finished = true;
         tasks.split(' ').for_each(|task| record.answer(task, "a", true));
 
-        let progress = Progress::read(&old.text()).unwrap();
+        let progress = Progress::parse(&old.text()).unwrap();
         let statuses = library().iter().zip(progress.statuses());
         let finished = statuses.filter(|(_, status)| status.name() == "finished");
         let finished: Vec<&str> = finished.map(|(card, _)| card.id.as_str()).collect();
@@ -45,21 +45,21 @@ fn every_finished_lesson_of_every_release_stays_finished_and_keeps_its_answers()
 
 #[test]
 fn a_finished_lesson_that_was_split_leaves_both_halves_finished_with_their_answers() {
-    let progress = Progress::read(FINISHED).unwrap();
+    let progress = Progress::parse(FINISHED).unwrap();
     let [first, second] = ["raft-replicate", "raft-commit"].map(|id| &progress.lessons[id]);
     assert!(first.finished && second.finished);
     assert!(first.answers.keys().eq(["who-adds"]) && first.hints.keys().eq(["thief"]));
     assert!(second.answers.keys().eq(["lost-answer"]) && !second.answers["lost-answer"].right);
-    assert_eq!(Progress::read(&progress.text()), Ok(progress));
+    assert_eq!(Progress::parse(&progress.text()), Ok(progress));
 }
 
 #[test]
 fn a_position_in_the_second_half_resumes_there() {
-    let progress = Progress::read(BEGUN).unwrap();
+    let progress = Progress::parse(BEGUN).unwrap();
     assert_eq!(progress.next().unwrap().id, "raft-commit");
     assert_eq!(progress.lessons["raft-commit"].task.as_deref(), Some("lost-answer"));
     assert!(progress.lessons["raft-replicate"].finished && !progress.lessons["raft-commit"].finished);
-    assert_eq!(Progress::read(&progress.text()), Ok(progress));
+    assert_eq!(Progress::parse(&progress.text()), Ok(progress));
 }
 
 #[test]
@@ -79,7 +79,7 @@ fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
             let file = BEGUN
                 .replace("raft-replicate", id)
                 .replace("task = \"lost-answer\"", &format!("task = \"{task}\""));
-            let progress = Progress::read(&file).unwrap();
+            let progress = Progress::parse(&file).unwrap();
             let card = progress.next().unwrap();
             let resumed = progress.lessons[&card.id].task.as_ref().unwrap();
             assert!(
@@ -110,7 +110,7 @@ fn every_released_outage_keeps_its_pages_and_the_place_of_its_question() {
 #[test]
 fn the_answer_to_a_removed_question_keeps_its_name() {
     let file = FINISHED.replace("raft-replicate", "quorum").replace("lost-answer", "last-three");
-    let answers = &Progress::read(&file).unwrap().lessons["quorum"].answers;
+    let answers = &Progress::parse(&file).unwrap().lessons["quorum"].answers;
     assert!(answers.contains_key("last-three") && !answers.contains_key("guarantees"), "{answers:?}");
 }
 

@@ -1,6 +1,6 @@
 //! `synod progress` in the real program: its output, what it deletes, and that it loses nothing else.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use std::path::PathBuf;
 use std::process::{Output, Stdio};
 use synod::lesson::library::library;
@@ -47,7 +47,7 @@ impl Place {
     }
 
     fn run(&self, language: &str, arguments: &[&str]) -> Output {
-        let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+        let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
         command.current_dir(self.0.path());
         command.stdin(Stdio::null());
         command.arg("--state-dir").arg(self.0.path()).args(["--lang", language, "progress"]).args(arguments);
@@ -75,7 +75,7 @@ fn the_home_screen_resumes_the_last_lesson() {
     let (mut store, at) =
         (place.open(), |task: &str| LessonRecord { task: Some(task.into()), ..LessonRecord::default() });
     for lesson in ["quorum", "old-leader", "quorum"] {
-        store.keep(lesson, at("guess"));
+        store.save_lesson(lesson, at("guess"));
         assert_eq!(place.open().progress().next().unwrap().id, lesson);
     }
     // A test asks about other lessons, too. After a finished lesson comes the first unfinished one.
@@ -83,8 +83,8 @@ fn the_home_screen_resumes_the_last_lesson() {
     store.change("quorum", |record| record.finished = true);
     assert_eq!(store.progress().next().unwrap().id, library()[0].id);
     // Reading a finished lesson again does not change the current one.
-    store.keep("old-leader", at("guess"));
-    store.keep("quorum", at("guess"));
+    store.save_lesson("old-leader", at("guess"));
+    store.save_lesson("quorum", at("guess"));
     assert_eq!(store.progress().next().unwrap().id, "old-leader");
 }
 

@@ -1,6 +1,6 @@
 //! Progress only grows: with two programs running at once, and when another file is imported.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use crate::common::tier::by_tier;
 use crossterm::event::{KeyCode, KeyEvent};
 use proptest::prelude::*;
@@ -20,7 +20,7 @@ const OTHER: &str = include_str!("../fixtures/progress/take-other.toml");
 const LESSON: &str = "one-server";
 
 fn progress(folder: &Path, arguments: &[&str]) -> Output {
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.current_dir(folder).arg("--state-dir").arg(folder).args(["--lang", "en", "progress"]);
     command.args(arguments).output().unwrap()
 }
@@ -52,7 +52,7 @@ proptest! {
             let mut record = LessonRecord { task: Some(id(task)), best: Some(best), finished, ..Default::default() };
             record.hints.insert(id(task), hints);
             record.answer(&id(task), "a", true);
-            prop_assert!(stores[store].keep(LESSON, record).is_none());
+            prop_assert!(stores[store].save_lesson(LESSON, record).is_none());
 
             furthest = furthest.max(task);
             expected.task = Some(id(furthest));
@@ -95,8 +95,8 @@ fn any_practice() -> impl Strategy<Value = MasteryByRule> {
         let mut practice = MasteryByRule::default();
         for (day, trap, is_right) in answers {
             // The real rule keeps traps that were never asked, so only the other one can be mastered.
-            practice.take("another-rule", trap, is_right, day);
-            practice.take(RULE, trap, is_right, day);
+            practice.record_answer("another-rule", trap, is_right, day);
+            practice.record_answer(RULE, trap, is_right, day);
         }
         practice
     })
@@ -165,7 +165,7 @@ proptest! {
 fn only_a_mistake_on_a_later_day_ends_a_mastery() {
     let with_rule = |fields: &str| {
         let text = Progress::default().text().replace("[lessons]", &format!("[practice.{RULE}]\n{fields}"));
-        Progress::read(&text).unwrap()
+        Progress::parse(&text).unwrap()
     };
     let mastered = with_rule("right = 5\nasked = 5\nstreak = 5\nday = 10");
 
@@ -197,7 +197,7 @@ fn the_start_names_the_command_that_imports_a_file_without_its_last_line() {
         output.status.success() && String::from_utf8_lossy(&output.stdout).contains("cut off"),
         "{output:?}"
     );
-    assert_eq!(stored(folder.path()), Progress::read(HERE).unwrap());
+    assert_eq!(stored(folder.path()), Progress::parse(HERE).unwrap());
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn an_import_keeps_the_further_task_the_hints_and_the_latest_streak() {
         let folder = folder(own, other);
         assert!(progress(folder.path(), &["take", "other.toml"]).status.success());
         let merged = stored(folder.path());
-        assert_eq!(merged.lessons, Progress::read(HERE).unwrap().lessons);
+        assert_eq!(merged.lessons, Progress::parse(HERE).unwrap().lessons);
         let terms = &merged.practice().rules["terms"];
         assert_eq!((terms.right, terms.asked, terms.streak, terms.day), (5, 6, 5, 20800));
         assert!(progress(folder.path(), &["take", "other.toml"]).status.success());

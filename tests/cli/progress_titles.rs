@@ -23,7 +23,7 @@ fn lesson(title: &str, changed_texts: usize) -> String {
 fn open(place: &Place, lesson: &str) -> BTreeMap<String, LessonRecord> {
     place.write("lesson.toml", lesson);
     place.synod(&["learn", "--plain", "lesson.toml"]).good();
-    Progress::read(&place.read("state/progress.toml")).unwrap().lessons
+    Progress::parse(&place.read("state/progress.toml")).unwrap().lessons
 }
 
 /// A student who has finished the lesson "Week 1", and the record of it.

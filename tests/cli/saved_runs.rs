@@ -126,7 +126,7 @@ fn a_lesson_without_a_format_opens_in_the_one_that_fits() {
 const LESSON_WITH_CORRECTED_BUG: &str = include_str!("../fixtures/saved_runs/format-3-lesson.toml");
 
 fn elects_a_leader(lesson: &str) -> bool {
-    let lesson = Lesson::read(lesson.as_bytes()).unwrap();
+    let lesson = Lesson::parse(lesson.as_bytes()).unwrap();
     Playthrough::play(&lesson).unwrap().0.run.facts().newest_leader().is_some()
 }
 

@@ -50,8 +50,8 @@ fn damaged_progress_is_renamed_and_reported() {
     std::fs::create_dir(state.path().join("state")).unwrap();
     std::fs::write(state.path().join("state/progress.toml"), "schema = 1\n[lessons.raft").unwrap();
     let mut terminal = Terminal::start(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Your progress file is corrupted");
-    terminal.see("unclosed");
+    terminal.wait_for("Your progress file is corrupted");
+    terminal.wait_for("unclosed");
     terminal.quit();
     let aside = std::fs::read_to_string(state.path().join("state/progress.damaged-1.toml")).unwrap();
     assert_eq!(aside, "schema = 1\n[lessons.raft");
@@ -61,13 +61,13 @@ fn damaged_progress_is_renamed_and_reported() {
 fn the_language_chosen_is_remembered() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &[], &[("LANG", "en_US.UTF-8")]);
-    terminal.see("Practice");
+    terminal.wait_for("Practice");
     terminal.get("L", "练习");
     terminal.quit();
     let settings = std::fs::read_to_string(state.path().join("state/settings.toml")).unwrap();
     assert_eq!(settings, "lang = \"zh\"\n");
     let mut terminal = Terminal::start(state.path(), &["lab", "raft"], &[("LANG", "en_US.UTF-8")]);
-    terminal.see("所有节点启动时都是 Follower");
+    terminal.wait_for("所有节点启动时都是 Follower");
     terminal.get("L", "Every node starts as a follower");
 }
 
@@ -107,9 +107,9 @@ fn a_state_folder_that_was_never_writable_is_reported_until_the_end() {
     let state = folder();
     std::fs::write(state.path().join("state"), "").unwrap();
     let mut terminal = Terminal::start(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Your progress was not saved");
+    terminal.wait_for("Your progress was not saved");
     terminal.get("/raft lab", "/ raft lab");
-    terminal.see("Your progress was not saved");
+    terminal.wait_for("Your progress was not saved");
 
     terminal.get("\r", "Every node starts as a follower");
     terminal.get("2k", "not saved");

@@ -11,7 +11,7 @@ use std::time::Duration;
 fn the_raft_lab_opens_from_home_at_its_start() {
     let state = folder();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Start the course");
+    terminal.wait_for("Start the course");
     terminal.press(&DOWN.repeat(2));
     terminal.get(ENTER, "Every node starts as a follower");
     terminal.see_all(&["n5 follower", "step 0"]);
@@ -28,11 +28,11 @@ fn the_raft_lab_opens_from_home_at_its_start() {
 fn a_learner_moves_a_cluster_by_keys() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
-    terminal.see("Every node starts as a follower");
+    terminal.wait_for("Every node starts as a follower");
     terminal.get(" ", "step 1");
     terminal.get(" ", "step 2");
     terminal.get("2k", "n2 crashes");
-    terminal.see("[n2] ⊗ crashed");
+    terminal.wait_for("[n2] ⊗ crashed");
     terminal.get("r", "n2 restarts");
     terminal.get("t", "step 5");
     terminal.get("c", "client:  x=1");
@@ -40,7 +40,7 @@ fn a_learner_moves_a_cluster_by_keys() {
     terminal.miss("x=1");
     terminal.get("y=5", "client:  y=5");
     terminal.get(ENTER, "n2 rejects the request (y=5).");
-    terminal.see("step 6");
+    terminal.wait_for("step 6");
     terminal.get(LEFT, "step 5");
     terminal.get(LEFT, "step 4");
     terminal.get("1k", "branch-2");
@@ -56,9 +56,9 @@ fn the_home_screen_resumes_the_last_lab() {
     terminal.get("1k", "n1 crashes");
     terminal.quit();
     let mut terminal = Terminal::home(state.path(), &["--lang", "en"], &[]);
-    terminal.see("Resume your run");
+    terminal.wait_for("Resume your run");
     terminal.get(ENTER, "seed 9");
-    terminal.see("step 1");
+    terminal.wait_for("step 1");
     terminal.quit();
 }
 
@@ -69,7 +69,7 @@ fn save_and_open_read_a_path_in_the_same_way() {
     std::fs::create_dir_all(home.join("My Runs")).unwrap();
     let variables = [("HOME", home.to_str().unwrap())];
     let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "raft"], &variables);
-    terminal.see("? help");
+    terminal.wait_for("? help");
 
     for (typed, file) in [
         ("~/a.synod", "home/a.synod"),
@@ -164,7 +164,7 @@ const MULTIPLEXERS: [(&str, &str); 3] =
 
 fn lab_with(state: &std::path::Path, variable: (&str, &str)) -> Terminal {
     let mut terminal = Terminal::start(state, &["--lang", "en", "lab", "raft", "--nodes", "3"], &[variable]);
-    terminal.see("? help");
+    terminal.wait_for("? help");
     terminal
 }
 
@@ -178,7 +178,7 @@ fn in_a_multiplexer_esc_cancels_a_command_whichever_arrow_follows() {
             terminal.press(&format!("\x1b\x1b[{arrow}"));
             terminal.miss(":kill n1");
         }
-        terminal.see("step 0");
+        terminal.wait_for("step 0");
     }
 }
 
@@ -219,7 +219,7 @@ fn playback_continues_until_it_is_stopped() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.press("+p");
-    terminal.see("step 9");
+    terminal.wait_for("step 9");
     terminal.press("p");
     terminal.rest();
     let still = terminal.text();
@@ -294,7 +294,7 @@ fn through_all_sizes(terminal: &mut Terminal, seen: [&str; 4]) {
         let before = terminal.bytes().len();
         terminal.resize(size);
         terminal.wait(&format!("a picture of {size:?}"), |terminal| terminal.bytes().len() > before);
-        terminal.see(text);
+        terminal.wait_for(text);
     }
 }
 
@@ -305,7 +305,7 @@ fn resizing_to_any_size_loses_nothing() {
     terminal.get("  3", "step 2");
     through_all_sizes(&mut terminal, ["no violation", "vote granted", "n1", "in flight"]);
     terminal.get("k", "n3 crashes");
-    terminal.see("step 3");
+    terminal.wait_for("step 3");
     terminal.quit();
 }
 
@@ -361,7 +361,7 @@ fn resizing_keeps_help_open() {
     terminal.get("?", "First keys");
     through_all_sizes(&mut terminal, ["First keys", "First keys", "", "First keys"]);
     terminal.dismiss("First keys");
-    terminal.see("Every node starts as a follower");
+    terminal.wait_for("Every node starts as a follower");
     terminal.quit();
 }
 
@@ -382,7 +382,7 @@ fn resizing_does_not_answer_an_open_question() {
         let before = terminal.bytes().len();
         terminal.resize(size);
         terminal.wait(&format!("a picture of {size:?}"), |terminal| terminal.bytes().len() > before);
-        terminal.see(text);
+        terminal.wait_for(text);
     }
     terminal.get(ENTER, "n5 starts an election, then");
     terminal.quit();
@@ -431,7 +431,7 @@ fn nothing_is_written_after_time_has_stopped() {
     let state = folder();
     let mut terminal = Terminal::lab(state.path(), &["raft"]);
     terminal.press("+p");
-    terminal.see("step 2");
+    terminal.wait_for("step 2");
     terminal.press("p");
     terminal.rest();
     let before = terminal.bytes().len();
@@ -449,7 +449,7 @@ fn completion_suggests_only_what_is_currently_valid() {
     terminal.get("\x1b[Z", ":crash n3");
     terminal.get(ENTER, "n3 crashes");
     terminal.press(":crash ");
-    terminal.see(":crash ");
+    terminal.wait_for(":crash ");
     for node in ["n1", "n2", "n1", "n2"] {
         terminal.get(TAB, &format!(":crash {node}"));
     }
@@ -474,7 +474,7 @@ fn a_terminal_of_unknown_size_gets_the_default_size() {
         format!("stty cols 0 rows 0; exec '{synod}' --state-dir '{}' lab raft", state.path().display());
     let mut terminal = Terminal::of("sh", state.path(), &["-c", &start], &[]);
     // The last output.
-    terminal.see("? help");
+    terminal.wait_for("? help");
     let text = terminal.text();
     assert_eq!(text.lines().map(|line| line.trim_end().chars().count()).max(), Some(80), "{text}");
     terminal.quit();
@@ -487,7 +487,7 @@ fn a_dumb_terminal_gets_no_cursor_movements() {
         Terminal::start(state.path(), &[&["--lang", "en"], arguments].concat(), &[("TERM", "dumb")])
     };
     let mut lab = start(&["lab", "raft"]);
-    lab.see("Use `synod learn` for lessons");
+    lab.wait_for("Use `synod learn` for lessons");
     assert_eq!(lab.end(), 2);
     let mut lesson = start(&["learn", "kill-a-leader"]);
     lesson.get("quit\r", "1 of 9");
@@ -503,7 +503,7 @@ fn where_symbols_take_two_columns_the_lab_is_drawn_in_ascii() {
         let arguments = [&["lab", "raft", "--no-motion"], options].concat();
         let mut terminal = Terminal::start(state, &arguments, names);
         // The first frame is drawn before the terminal reports its glyph width.
-        terminal.see("+--");
+        terminal.wait_for("+--");
         terminal.get(&keys, "[n2] x");
         terminal
     };

@@ -116,7 +116,7 @@ fn a_huge_window_is_only_partly_filled() {
     );
     let mut terminal = Terminal::of("sh", state.path(), &["-c", &start], &[]);
     // The parser has 36 rows: lower ones appear in the last one.
-    terminal.see("space step");
+    terminal.wait_for("space step");
     terminal.quit();
 }
 
@@ -145,7 +145,7 @@ fn a_lost_connection_ends_the_program_without_data_loss() {
     terminal.close();
     assert_eq!(terminal.end(), 129);
     let mut terminal = Terminal::start(state.path(), &["--lang", "en", "lab", "--last"], &[]);
-    terminal.see("n2 crashes");
+    terminal.wait_for("n2 crashes");
     terminal.see_all(&["seed 9", "step 3"]);
 }
 
@@ -189,7 +189,7 @@ fn a_suspended_program_continues_where_it_was() {
         (&["learn", "kill-a-leader", "--task", "successor"], "H", "What makes a follower"),
     ] {
         let mut terminal = launched_by(shell, state.path(), arguments);
-        terminal.see("? help");
+        terminal.wait_for("? help");
         let job = std::fs::read_to_string(state.path().join("pid")).unwrap();
         for by_key in [true, false] {
             if by_key {
@@ -218,7 +218,7 @@ fn ctrl_z_also_stops_the_script_that_started_the_program() {
         }
         $SIG{TTOU} = 'IGNORE'; setpgid(0, 0); tcsetpgrp(0, $$); system @ARGV";
     let mut terminal = launched_by(shell, state.path(), &["lab", "raft"]);
-    terminal.see("? help");
+    terminal.wait_for("? help");
     terminal.get(CTRL_Z, "Stopped");
     terminal.given_back();
 }
@@ -233,7 +233,7 @@ fn a_suspended_program_ends_at_the_first_kill() {
         }
         setpgid(0, 0); tcsetpgrp(0, $$); $SIG{TTOU} = 'DEFAULT'; exec @ARGV";
     let mut terminal = launched_by(shell, state.path(), &["lab", "raft", "--mouse"]);
-    terminal.see("? help");
+    terminal.wait_for("? help");
     terminal.press(CTRL_Z);
     assert_eq!(terminal.end(), 128 + 15);
     terminal.given_back();
@@ -261,7 +261,7 @@ fn a_closed_terminal_ends_the_program_without_a_signal() {
     let state = folder();
     let launcher = "$SIG{HUP} = sub {}; system @ARGV; exit($? >> 8)";
     let mut terminal = launched_by(launcher, state.path(), &["lab", "raft"]);
-    terminal.see("? help");
+    terminal.wait_for("? help");
     terminal.close();
     assert_eq!(terminal.end(), 129);
 }
@@ -295,12 +295,12 @@ fn a_panic_restores_the_terminal_and_is_readable() {
     for (place, message) in [("drawing", "a picture that fails"), ("acting", "a key that fails")] {
         let mut terminal =
             Terminal::of(&program.to_string_lossy(), state.path(), &arguments, &[(INSIDE, place)]);
-        terminal.see("All is well.");
+        terminal.wait_for("All is well.");
         assert!(terminal.is_raw() && terminal.screen(vt100::Screen::alternate_screen));
         assert_eq!(terminal.end(), 101);
         terminal.given_back();
-        terminal.see("panicked at tests/cli/terminal_restore.rs");
-        terminal.see(message);
+        terminal.wait_for("panicked at tests/cli/terminal_restore.rs");
+        terminal.wait_for(message);
     }
 }
 
@@ -324,10 +324,10 @@ fn a_panic_in_the_background_ends_the_program() {
     let name = "terminal_restore::a_panic_in_the_background_ends_the_program";
     let (arguments, inside) = (["--exact", name, "--nocapture"], [(INSIDE, signal.to_str().unwrap())]);
     let mut terminal = Terminal::of(&program.to_string_lossy(), state.path(), &arguments, &inside);
-    terminal.see("space step");
+    terminal.wait_for("space step");
     terminal.get("2k", "n2 crashes");
     std::fs::write(&signal, "").unwrap();
     assert_eq!(terminal.end(), 101);
     terminal.given_back();
-    terminal.see("a search that fails");
+    terminal.wait_for("a search that fails");
 }

@@ -48,7 +48,7 @@ fn errors_appear_below_the_last_valid_lesson() {
     save(state.path(), "n5.role == 'candidate' and", "n5.rolle == 'candidate' and");
     terminal.see_all(&["line ", "rolle", SEEN]);
     save(state.path(), "", "");
-    terminal.see("Reloaded mine.toml.");
+    terminal.wait_for("Reloaded mine.toml.");
     terminal.rest();
     let before = terminal.bytes().len();
     std::thread::sleep(Duration::from_secs(2));

@@ -60,7 +60,7 @@ fn a_report_fits_the_terminal_and_loses_no_word() {
     let folder = folder();
     let script = r#"stty cols 80; "$0" --state-dir . what-if raft --bug forget-vote --steps 5000"#;
     let mut terminal = Terminal::of("sh", folder.path(), &["-c", script, env!("CARGO_BIN_EXE_synod")], &[]);
-    terminal.see("Watch it");
+    terminal.wait_for("Watch it");
 
     let report = terminal.text();
     assert!(report.lines().all(|line| line.trim_end().chars().count() <= 80), "{report}");

@@ -5,8 +5,9 @@ use synod::model::{Facts, NodeSet};
 
 /// The names of the options that are either on or off, apart from `excluded`.
 pub fn switches(name: &str, excluded: &[&str]) -> Vec<&'static str> {
-    let options = protocol(name).unwrap().profile.choices.iter();
-    let switches = options.filter(|option| option.words.contains(&"on") && option.words.contains(&"off"));
+    let options = protocol(name).unwrap().profile.options.iter();
+    let switches =
+        options.filter(|option| option.keywords.contains(&"on") && option.keywords.contains(&"off"));
     switches.map(|option| option.name).filter(|name| !excluded.contains(name)).collect()
 }
 
@@ -18,7 +19,7 @@ pub fn each_turned_on(first: &[&str], name: &str, excluded: &[&str]) -> Vec<Stri
 
 /// The nodes that count toward a Paxos majority, according to the option `acceptors`.
 pub fn acceptors(facts: &Facts) -> NodeSet {
-    let option = facts.profile.choices.iter().find(|option| option.name == "acceptors");
-    let count = option.and_then(|option| facts.config.number(option));
+    let option = facts.profile.options.iter().find(|option| option.name == "acceptors");
+    let count = option.and_then(|option| facts.config.option_number(option));
     NodeSet::full(count.map_or(facts.config.nodes, |count| count as u8))
 }

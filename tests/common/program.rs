@@ -50,7 +50,7 @@ pub const VARIABLES: [&str; 16] = [
 ];
 
 /// synod, or a shell that starts it, in English and without the [`VARIABLES`]. The caller must name a state folder.
-pub fn isolated(program: &str) -> Command {
+pub fn isolated_command(program: &str) -> Command {
     let mut command = Command::new(program);
     for name in VARIABLES {
         command.env_remove(name);
@@ -60,8 +60,8 @@ pub fn isolated(program: &str) -> Command {
 }
 
 /// The [isolated] program in a folder, with separate state.
-pub fn bare(state: &Path, folder: &Path) -> Command {
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+pub fn synod_command(state: &Path, folder: &Path) -> Command {
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.env("SYNOD_REQUIRE_ARGUMENTS", "1");
     command.current_dir(folder).arg("--state-dir").arg(state);
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -92,7 +92,7 @@ pub fn quoted(path: &Path) -> String {
 }
 
 /// Waits for the end of a run, up to a limit.
-pub fn finish(command: Command, input: &str) -> ProcessOutput {
+pub fn run_to_end(command: Command, input: &str) -> ProcessOutput {
     finish_within(command, input, TIMEOUT)
 }
 
@@ -114,9 +114,9 @@ pub fn finish_within(mut command: Command, input: &str, limit: Duration) -> Proc
 
 /// Runs the program in a language, with separate folders for its state and its files.
 pub fn run(state: &Path, folder: &Path, language: &str, arguments: &[&str], input: &str) -> ProcessOutput {
-    let mut command = bare(state, folder);
+    let mut command = synod_command(state, folder);
     command.args(["--lang", language]).args(arguments);
-    finish(command, input)
+    run_to_end(command, input)
 }
 
 /// Runs the program in a language, in an empty folder.

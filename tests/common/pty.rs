@@ -180,7 +180,7 @@ impl Terminal {
     /// Starts the lab of a protocol in English, and waits for it.
     pub fn lab(state: &Path, arguments: &[&str]) -> Terminal {
         let mut terminal = Terminal::start(state, &[&["--lang", "en", "lab"], arguments].concat(), &[]);
-        terminal.see("? help");
+        terminal.wait_for("? help");
         terminal
     }
 
@@ -188,7 +188,7 @@ impl Terminal {
     pub fn lesson(state: &Path, lesson: &str, task: &str, arguments: &[&str]) -> Terminal {
         let place = ["--lang", "en", "learn", lesson, "--task", task];
         let mut terminal = Terminal::start(state, &[&place, arguments].concat(), &[]);
-        terminal.see("? help");
+        terminal.wait_for("? help");
         terminal
     }
 
@@ -233,13 +233,13 @@ impl Terminal {
     }
 
     /// Waits until a text is on the screen.
-    pub fn see(&mut self, text: &str) {
+    pub fn wait_for(&mut self, text: &str) {
         self.wait(text, |terminal| terminal.text().contains(text));
     }
 
     /// Waits until all these texts are on the screen.
     pub fn see_all(&mut self, texts: &[&str]) {
-        texts.iter().for_each(|text| self.see(text));
+        texts.iter().for_each(|text| self.wait_for(text));
     }
 
     /// Waits until a text is gone from the screen.
@@ -249,7 +249,7 @@ impl Terminal {
 
     /// Presses `esc` to remove a text, and waits for that. A key that came sooner would form one sequence with `esc`.
     pub fn dismiss(&mut self, text: &str) {
-        self.see(text);
+        self.wait_for(text);
         self.press(ESCAPE);
         self.miss(text);
     }
@@ -261,7 +261,7 @@ impl Terminal {
     /// Presses keys and waits for a text.
     pub fn get(&mut self, keys: &str, text: &str) {
         self.press(keys);
-        self.see(text);
+        self.wait_for(text);
     }
 
     /// Performs the action that the palette finds, and waits for a text.

@@ -1,9 +1,9 @@
 //! Reproducible random numbers.
 
 /// Random numbers from a seed (Steele, Lea, Flood: *Fast splittable pseudorandom number generators*, 2014).
-pub struct Numbers(pub u64);
+pub struct Rng(pub u64);
 
-impl Numbers {
+impl Rng {
     pub fn below(&mut self, bound: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut number = self.0;

@@ -27,7 +27,7 @@ pub fn session_after(protocol: &str, settings: &[(&str, &str)], commands: &[&str
 
 /// The run of a whole script.
 #[track_caller]
-pub fn played(script: &str) -> Session {
+pub fn session_from_script(script: &str) -> Session {
     let (session, stop) = Session::from_script(script).unwrap();
     assert!(stop.is_none(), "{script}: {stop:?}");
     session

@@ -23,7 +23,7 @@ fn tests_remove_every_variable_that_the_program_reads() {
 fn tests_start_the_program_only_in_isolation() {
     for (file, text) in sources("tests/cli").into_iter().chain(sources("tests/library")) {
         for start in ["Command::new(env!(", "Command::new(\"sh\")"] {
-            assert!(!text.contains(start), "{file}: use `program::isolated`");
+            assert!(!text.contains(start), "{file}: use `program::isolated_command`");
         }
     }
 }

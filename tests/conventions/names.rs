@@ -35,9 +35,9 @@ const KINDS: &[Kind] = &[
         held_by: &[],
     },
     Kind {
-        names: |profile| profile.fields.iter().map(|field| field.word).collect(),
+        names: |profile| profile.fields.iter().map(|field| field.why_name).collect(),
         after: &["shows_field(", "FIELDS_OF_ROLES:&[&str]=&"],
-        held_by: &["field.word"],
+        held_by: &["field.why_name"],
     },
     Kind {
         names: |profile| profile.rules.iter().map(|rule| rule.name).collect(),
@@ -68,7 +68,7 @@ const KINDS: &[Kind] = &[
 
 /// The fields of a protocol's nodes and messages, and those that every node has.
 fn field_names(profile: &'static Profile) -> Vec<&'static str> {
-    let of_nodes = profile.node_facts().map(|field| field.name);
+    let of_nodes = profile.fact_fields().map(|field| field.name);
     let of_messages = profile.message_fields.iter().map(|field| field.name);
     of_nodes.chain(of_messages).chain(["id", "up", "timers"]).collect()
 }
@@ -132,7 +132,7 @@ fn every_name_in_a_string_exists() {
 fn mistyped_names_are_found() {
     let code = compact(
         r#"node.field("promised") == node.field("promisd") || reason.rule.name != "one_vote"
-            || ["next", "macth"].contains(&field.word) || message.field("voted_for").is_some()"#,
+            || ["next", "macth"].contains(&field.why_name) || message.field("voted_for").is_some()"#,
     );
     assert_eq!(unknown_names(&code), ["macth", "one_vote", "promisd", "voted_for"].into());
 }

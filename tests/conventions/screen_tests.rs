@@ -48,5 +48,5 @@ fn each_source_of_chance_is_recognized() {
     ] {
         assert!(objection(line).is_some(), "{line}");
     }
-    assert_eq!(objection("app.pass(Duration::ZERO);"), None);
+    assert_eq!(objection("app.tick(Duration::ZERO);"), None);
 }

@@ -28,7 +28,7 @@ pub fn fragment(state: &State, address: &str) -> Result<String, Diagnostic> {
     let text = own_lesson::text_for_link(state)?;
     let packed = URL_SAFE_NO_PAD.encode(compress_to_vec_zlib(text.as_bytes(), COMPRESSION_LEVEL));
     if packed.len() > MAX_LENGTH {
-        return Err(Diagnostic::plain("browser.no-lesson-link"));
+        return Err(Diagnostic::from_key("browser.no-lesson-link"));
     }
     Ok(format!("{PREFIX}{packed}{place}"))
 }
@@ -43,17 +43,17 @@ pub fn open(state: &mut State, fragment: &str) -> Option<Value> {
     let rest = address::without_full_stop(rest);
     let (packed, place) = rest.split_once('/').unwrap_or((rest, ""));
     let error = unpack(packed).and_then(|bytes| address::open_link(state, &bytes, place)).err()?;
-    Some(dialog(state, "browser.bad-link", &state.catalog().format(&error.what)))
+    Some(dialog(state, "browser.bad-link", &state.catalog().format(&error.message)))
 }
 
 /// Stops at the size limit of a lesson file, however much the link would unpack to.
 fn unpack(packed: &str) -> Result<Vec<u8>, Diagnostic> {
-    let cut_off = || Diagnostic::plain("browser.cut-off");
+    let cut_off = || Diagnostic::from_key("browser.cut-off");
     let compressed = URL_SAFE_NO_PAD.decode(packed).map_err(|_| cut_off())?;
 
     decompress_to_vec_zlib_with_limit(&compressed, MAX_BYTES).map_err(|error| match error.status {
         TINFLStatus::HasMoreOutput => {
-            Diagnostic::plain("browser.large-link").with("most", MAX_BYTES / 1024 / 1024)
+            Diagnostic::from_key("browser.large-link").with("most", MAX_BYTES / 1024 / 1024)
         }
         _ => cut_off(),
     })
@@ -64,7 +64,7 @@ pub fn share(state: &State) -> Value {
     let catalog = state.catalog();
     let fragment = match address::to_share(state).and_then(|address| fragment(state, &address)) {
         Ok(fragment) => fragment,
-        Err(error) => return dialog(state, "browser.no-link", &catalog.format(&error.what)),
+        Err(error) => return dialog(state, "browser.no-link", &catalog.format(&error.message)),
     };
 
     let about = if own_lesson::is_open(state) { "browser.about-lesson-link" } else { "browser.about-link" };

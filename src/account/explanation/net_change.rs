@@ -7,7 +7,9 @@
 
 use crate::account::order::Occurrence;
 use crate::account::statement::Detail;
-use crate::account::{Account, Form, Narrator, Rank, Scene, Statement, Weight, acknowledges_heartbeat};
+use crate::account::{
+    Form, Narrator, Rank, Statement, StepContext, StepDescription, Weight, acknowledges_heartbeat,
+};
 use crate::history::timeline::Timeline;
 use crate::model::text::join;
 use crate::model::{Datum, Event};
@@ -15,39 +17,42 @@ use crate::protocol::news::is_acknowledgment;
 use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
-pub(super) fn net_change(accounts: &[Account], scene: &Scene<'_>) -> Vec<Statement> {
-    let narrator = Narrator::of(scene.cluster.profile());
-    let mut statements = current_statements(&without_lost_heartbeat_replies(accounts, scene), narrator);
-    (narrator.update)(&mut statements, scene);
+pub(super) fn net_change(descriptions: &[StepDescription], context: &StepContext<'_>) -> Vec<Statement> {
+    let narrator = Narrator::of(context.cluster.profile());
+    let mut statements = current_statements(&without_lost_heartbeat_replies(descriptions, context), narrator);
+    (narrator.update)(&mut statements, context);
 
-    let series = into_series(statements, accounts);
+    let series = into_series(statements, descriptions);
     let mut statements = merge(series.into_iter().flat_map(|series| join_series(series, narrator)));
-    (narrator.conclude)(&mut statements, scene);
+    (narrator.conclude)(&mut statements, context);
     statements
 }
 
 /// Beside an acknowledgment of entries, a lost one of a heartbeat would be taken for another of those.
-fn without_lost_heartbeat_replies<'a>(accounts: &'a [Account], scene: &Scene<'_>) -> Vec<&'a Account> {
-    let timeline = Timeline::through(scene.history, scene.previous);
-    let answers_heartbeat = |account: &Account| {
-        account.step.message().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
+fn without_lost_heartbeat_replies<'a>(
+    descriptions: &'a [StepDescription],
+    context: &StepContext<'_>,
+) -> Vec<&'a StepDescription> {
+    let timeline = Timeline::through(context.history, context.previous);
+    let answers_heartbeat = |description: &StepDescription| {
+        description.step.message().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
     };
-    let answers_entries = |account: &Account| {
-        account.step.message().is_some_and(is_acknowledgment) && !answers_heartbeat(account)
+    let answers_entries = |description: &StepDescription| {
+        description.step.message().is_some_and(is_acknowledgment) && !answers_heartbeat(description)
     };
 
-    let mut kept = Vec::from_iter(accounts);
-    if accounts.iter().any(answers_entries) {
-        kept.retain(|account| account.step.lost.is_none() || !answers_heartbeat(account));
+    let mut kept = Vec::from_iter(descriptions);
+    if descriptions.iter().any(answers_entries) {
+        kept.retain(|description| description.step.loss_reason.is_none() || !answers_heartbeat(description));
     }
     kept
 }
 
 /// The statements of the steps in order, without the counts that a later one has made outdated.
-fn current_statements(accounts: &[&Account], narrator: &Narrator) -> Vec<Statement> {
+fn current_statements(descriptions: &[&StepDescription], narrator: &Narrator) -> Vec<Statement> {
     let mut statements: Vec<Statement> = Vec::new();
     let mut counts: Vec<Statement> = Vec::new();
-    for statement in accounts.iter().copied().flat_map(statements_of) {
+    for statement in descriptions.iter().copied().flat_map(statements_of) {
         if statement.rule.is_some() && statement.weight >= Weight::Tally {
             counts.retain(|count| !is_outdated(count, &statement, narrator));
         }
@@ -60,24 +65,24 @@ fn current_statements(accounts: &[&Account], narrator: &Narrator) -> Vec<Stateme
 }
 
 /// The statements of a step, each with its place in time.
-fn statements_of(account: &Account) -> Vec<Statement> {
-    let chosen = account.chosen.iter().map(|chosen| &chosen.statement);
-    let mut statements = match crash_with_bug(account) {
+fn statements_of(description: &StepDescription) -> Vec<Statement> {
+    let chosen = description.chosen.iter().map(|chosen| &chosen.statement);
+    let mut statements = match crash_with_bug(description) {
         Some(crash) => vec![crash],
-        None => account.statements().into_iter().chain(chosen).cloned().collect(),
+        None => description.statements().into_iter().chain(chosen).cloned().collect(),
     };
     for (index, statement) in statements.iter_mut().enumerate() {
-        statement.occurrences = vec![Occurrence::in_account(account, index)];
+        statement.occurrences = vec![Occurrence::in_account(description, index)];
     }
     statements
 }
 
 /// A crash in which a bug acts. What the bug loses takes the place of the usual cause.
-fn crash_with_bug(account: &Account) -> Option<Statement> {
-    let Event::Crash(_) = account.step.event else { return None };
-    let bug = account.actions.iter().find(|action| action.weight == Weight::Bug)?;
+fn crash_with_bug(description: &StepDescription) -> Option<Statement> {
+    let Event::Crash(_) = description.step.event else { return None };
+    let bug = description.actions.iter().find(|action| action.weight == Weight::Bug)?;
 
-    let mut crash = account.event.clone();
+    let mut crash = description.event.clone();
     crash.cause = Detail::Other(bug.outcome(Form::Full));
     crash.consequence = bug.cause().map_or(Detail::Omitted, Detail::Other);
     Some(crash)
@@ -98,9 +103,9 @@ fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> boo
 }
 
 /// Groups the statements that belong to one series. A step that violates a guarantee keeps its own, with their causes.
-fn into_series(statements: Vec<Statement>, accounts: &[Account]) -> Vec<Vec<Statement>> {
-    let violating = accounts.iter().filter(|account| !account.step.violations().is_empty());
-    let violating: Vec<u64> = violating.map(|account| account.step.number).collect();
+fn into_series(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Vec<Statement>> {
+    let violating = descriptions.iter().filter(|description| !description.step.violations().is_empty());
+    let violating: Vec<u64> = violating.map(|description| description.step.number).collect();
 
     let mut all: Vec<Vec<Statement>> = Vec::new();
     for statement in statements {
@@ -161,12 +166,14 @@ pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
 ///
 /// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a last
 /// step keeps its own statement, because it is then the subject of the explanation.
-pub(super) fn join_violator(statements: Vec<Statement>, accounts: &[Account]) -> Vec<Statement> {
-    let Some(position) = accounts.iter().position(|account| !account.step.violations().is_empty()) else {
+pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
+    let Some(position) =
+        descriptions.iter().position(|description| !description.step.violations().is_empty())
+    else {
         return statements;
     };
-    let step = accounts[position].step.number;
-    let is_last = position + 1 == accounts.len();
+    let step = descriptions[position].step.number;
+    let is_last = position + 1 == descriptions.len();
     let is_of_step =
         |statement: &Statement| statement.occurrences.iter().any(|occurrence| occurrence.step == step);
 

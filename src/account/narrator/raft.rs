@@ -3,7 +3,7 @@
 //! [`election`], [`log`] and [`reads`] choose the wordings that name the votes, entries and nodes which decided a step.
 
 use super::Narrator;
-use crate::account::{Account, Effect, Scene, Weight};
+use crate::account::{Impact, StepContext, StepDescription, Weight};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
 use crate::protocol::raft::{PROFILE, Raft, fields};
@@ -65,38 +65,38 @@ pub(super) static NARRATOR: Narrator = Narrator {
 };
 
 /// Chooses the wordings that follow from the step alone, and lowers the actions that others outweigh.
-fn refine(account: &mut Account) {
-    let step = account.step.clone();
-    let Some((before, after)) = Account::states::<Raft>(&step) else { return };
+fn refine(description: &mut StepDescription) {
+    let step = description.step.clone();
+    let Some((before, after)) = StepDescription::states::<Raft>(&step) else { return };
 
-    election::refine(account, before);
-    log::refine(account, before, after);
-    reads::refine(account);
+    election::refine(description, before);
+    log::refine(description, before, after);
+    reads::refine(description);
 
     // CheckQuorum notes who has replied, which does not make news of a reply that has none.
     let mut changed = PROFILE.fields.iter().filter(|field| (field.differs)(before, after));
-    if account.follows(&MATCH_KNOWN) && changed.all(|field| **field == fields::ANSWERED) {
-        account.effect = Effect::Repetition;
-        account.mark_minor(&[&QUORUM_ANSWERS]);
+    if description.follows(&MATCH_KNOWN) && changed.all(|field| **field == fields::ANSWERED) {
+        description.effect = Impact::Repetition;
+        description.mark_minor(&[&QUORUM_ANSWERS]);
     }
 
     // These rules only say that nothing changed, so they are left out if the node did anything else.
     for rule in [&NO_NEW_MAJORITY, &NOTHING_NEW, &ALREADY_THERE, &COVERED, &MATCH_KNOWN] {
-        if account.main_actions().any(|action| !action.follows(rule)) {
-            account.mark_minor(&[rule]);
+        if description.main_actions().any(|action| !action.follows(rule)) {
+            description.mark_minor(&[rule]);
         }
     }
 
     // A new term or commit index is mere bookkeeping if the step has also changed something else.
     for rule in [&NEWER_TERM, &FOLLOW_COMMIT] {
-        if account.main_actions().any(|action| !action.follows(rule) && action.weight >= Weight::Change) {
-            account.set_weight(&[rule], Weight::Tally);
+        if description.main_actions().any(|action| !action.follows(rule) && action.weight >= Weight::Change) {
+            description.set_weight(&[rule], Weight::Tally);
         }
     }
 }
 
-fn add_context(account: &mut Account, scene: &Scene<'_>) {
-    election::add_context(account, scene);
-    log::add_context(account, scene);
-    reads::explain_unused_lease(account, scene);
+fn add_context(description: &mut StepDescription, context: &StepContext<'_>) {
+    election::add_context(description, context);
+    log::add_context(description, context);
+    reads::explain_unused_lease(description, context);
 }

@@ -3,13 +3,13 @@
 //! `account.action_mut(rule)` is the [statement](crate::account::Statement) that the node has followed this rule, if
 //! it has. Its arguments, such as `number`, are the values that the node recorded with the rule. `set` adds an
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
-//! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
+//! entry of the message catalog. Functions that take a [`StepContext`] also look at the other nodes and at the past.
 
 use super::Narrator;
-use crate::account::{Account, Scene, Statement, Weight, event, nodes_where};
+use crate::account::{Statement, StepContext, StepDescription, Weight, event, nodes_where};
 use crate::model::{Activity, Command, Datum, Event, Log, NodeFacts, NodeSet};
 use crate::protocol::active;
-use crate::protocol::passive::fields::{HEARD, NUMBER, ROLE, STORE, WRITES};
+use crate::protocol::passive::fields::{BACKUP_ACKS, ROLE, STORE, WRITE_COUNT, WRITES};
 use crate::protocol::passive::message::UPDATE;
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::passive::rules::*;
@@ -26,9 +26,9 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
     ],
     setters: &[
         (&ROLE, &[&DEPOSED, &TAKE_OVER]),
-        (&NUMBER, &[&EXECUTE, &TAKE_STATE]),
+        (&WRITE_COUNT, &[&EXECUTE, &TAKE_STATE]),
         (&STORE, &[&EXECUTE, &TAKE_STATE]),
-        (&HEARD, &[&BACKUP_HAS]),
+        (&BACKUP_ACKS, &[&BACKUP_HAS]),
     ],
     refine: refine_passive,
     add_context: add_passive_context,
@@ -43,83 +43,83 @@ pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
     ..Narrator::PLAIN
 };
 
-fn refine_active(account: &mut Account) {
-    account.names_sent_messages = account.follows(&active::rules::SEND_TO_ALL);
-    name_conflicting_command(account);
+fn refine_active(description: &mut StepDescription) {
+    description.names_sent_messages = description.follows(&active::rules::SEND_TO_ALL);
+    name_conflicting_command(description);
 }
 
 /// Names the command that another replica has applied in the same place of its order.
-fn name_conflicting_command(account: &mut Account) {
-    let conflict = account.step.violations().iter().find(|violation| violation.guarantee == "same_order");
+fn name_conflicting_command(description: &mut StepDescription) {
+    let conflict = description.step.violations().iter().find(|violation| violation.guarantee == "same_order");
     let Some(conflict) = conflict.cloned() else { return };
 
-    if let Some(execution) = account.action_mut(&active::rules::EXECUTE) {
+    if let Some(execution) = description.action_mut(&active::rules::EXECUTE) {
         execution.set("other", conflict.value("other")).set("rival", conflict.value("two"));
         execution.set_cause("rule.active.execute.conflict").set_answer("rule.because.active.execute");
     }
 }
 
 /// Says so if a replica starts up for the first time, or is behind the others.
-fn explain_active_restart(account: &mut Account, scene: &Scene<'_>) {
-    let Some(restart) = account.action_mut(&active::rules::RESTART) else { return };
+fn explain_active_restart(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Some(restart) = description.action_mut(&active::rules::RESTART) else { return };
     let node = restart.node();
 
     // A replica that went down before anything else happened is new to the cluster.
-    let events = scene.past().map(|(_, moment)| &moment.event);
+    let events = context.past().map(|(_, moment)| &moment.event);
     let mut up_to_crash = events.skip_while(|event| **event != Event::Crash(node));
     if up_to_crash.all(|event| matches!(event, Event::Crash(_))) {
         restart.set_outcome("event.restart.first");
     }
 
-    let applied = |replica| scene.cluster.node(replica).log().map(|log| log.last_index());
-    if scene.cluster.config().others(node).any(|other| applied(other) > applied(node)) {
+    let applied = |replica| context.cluster.node(replica).log().map(|log| log.last_index());
+    if context.cluster.config().others(node).any(|other| applied(other) > applied(node)) {
         restart.set_consequence("rule.active.restart.missed");
     }
 }
 
-fn refine_passive(account: &mut Account) {
-    let Some((before, after)) = account.step.change.clone() else { return };
+fn refine_passive(description: &mut StepDescription) {
+    let Some((before, after)) = description.step.before_and_after.clone() else { return };
 
-    account.refine_unsent_heartbeat(&HEARTBEAT);
-    if let Some(write) = account.silent_action_mut(&EXECUTE) {
+    description.refine_unsent_heartbeat(&HEARTBEAT);
+    if let Some(write) = description.silent_action_mut(&EXECUTE) {
         write.set_cause("rule.passive.execute.alone").set_answer("rule.because.passive.execute");
     }
 
     // Another node may be the primary of a later view.
-    if before.status.doing == Activity::Leads && matches!(account.step.event, Event::Crash(_)) {
-        account.event.set("epoch", before.epoch).set_outcome("event.crash.in-view");
+    if before.status.activity == Activity::Leading && matches!(description.step.event, Event::Crash(_)) {
+        description.event.set("epoch", before.epoch).set_outcome("event.crash.in-view");
     }
-    if after.status.doing == Activity::Leads
-        && let Some(restart) = account.action_mut(&RESTART)
+    if after.status.activity == Activity::Leading
+        && let Some(restart) = description.action_mut(&RESTART)
     {
         restart.set_consequence("rule.passive.restart.primary");
     }
-    if let Some(update) = account.action_mut(&TAKE_STATE) {
+    if let Some(update) = description.action_mut(&TAKE_STATE) {
         refine_update(update, &writes(&before), &writes(&after));
     }
 
     // An Ack for an earlier write is explained by itself. Otherwise it would seem to be about the write that still waits.
-    let waiting_write = account.action_mut(&WAIT).map(|wait| wait.number("number"));
-    if let Some(ack) = account.action_mut(&BACKUP_HAS)
+    let waiting_write = description.action_mut(&WAIT).map(|wait| wait.number("number"));
+    if let Some(ack) = description.action_mut(&BACKUP_HAS)
         && Some(ack.number("number")) < waiting_write
     {
         // An Ack that a newer one has overtaken confirms nothing new.
-        if before.read(HEARD.whole()) != after.read(HEARD.whole()) {
+        if before.read(BACKUP_ACKS.whole()) != after.read(BACKUP_ACKS.whole()) {
             ack.weight = Weight::Tally;
         }
-        account.mark_minor(&[&WAIT]);
+        description.mark_minor(&[&WAIT]);
     }
 
     // The acknowledgment is the reply, so the reply needs no sentence of its own.
-    let replies = std::mem::take(&mut account.replies);
-    if let Some(acknowledgment) = account.action_mut(&TELL) {
+    let replies = std::mem::take(&mut description.replies);
+    if let Some(acknowledgment) = description.action_mut(&TELL) {
         refine_acknowledgment(acknowledgment, &replies);
     }
 }
 
 /// Says which writes a backup loses by taking the primary's state, or that its writes stay the same.
 fn refine_update(update: &mut Statement, old: &Log, new: &Log) {
-    let lost = old.last_index() - old.common(new);
+    let lost = old.last_index() - old.common_prefix_len(new);
     if lost > 0 {
         let last_command = old.entry(old.last_index()).and_then(|entry| entry.command.clone());
         let outcome =
@@ -154,20 +154,20 @@ fn writes(node: &NodeFacts) -> Log {
     node.read(WRITES.whole()).log().cloned().unwrap_or_default()
 }
 
-fn add_passive_context(account: &mut Account, scene: &Scene<'_>) {
-    name_silent_backups(account, scene);
-    if let Some(repetition) = account.action_mut(&STATE_KNOWN)
-        && scene.is_overtaken()
+fn add_passive_context(description: &mut StepDescription, context: &StepContext<'_>) {
+    name_silent_backups(description, context);
+    if let Some(repetition) = description.action_mut(&STATE_KNOWN)
+        && context.is_overtaken()
     {
         repetition.set_outcome("rule.passive.state-known.late");
     }
-    if let Some(takeover) = account.action_mut(&TAKE_OVER) {
-        event::explain_timeout(takeover, &UPDATE, scene);
+    if let Some(takeover) = description.action_mut(&TAKE_OVER) {
+        event::explain_timeout(takeover, &UPDATE, context);
     }
 }
 
 /// Removes a primary's Acks up to the newest write of which the phase says whether that primary has answered it.
-fn drop_earlier_acks(statements: &mut Vec<Statement>, _: &Scene<'_>) {
+fn drop_earlier_acks(statements: &mut Vec<Statement>, _: &StepContext<'_>) {
     let answers = statements.iter().filter(|statement| statement.follows_any(&[&TELL, &WAIT]));
     let answered: Vec<_> = answers.map(|answer| (answer.node(), answer.number("number"))).collect();
     let is_covered = |ack: &Statement| {
@@ -177,12 +177,12 @@ fn drop_earlier_acks(statements: &mut Vec<Statement>, _: &Scene<'_>) {
 }
 
 /// Names the backups that a waiting primary has not heard from.
-fn name_silent_backups(account: &mut Account, scene: &Scene<'_>) {
-    let Some((_, primary)) = &account.step.change else { return };
-    let Datum::PerNode(acknowledged) = primary.read(HEARD.whole()) else { return };
-    let Some(wait) = account.action_mut(&WAIT) else { return };
+fn name_silent_backups(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Some((_, primary)) = &description.step.before_and_after else { return };
+    let Datum::PerNode(acknowledged) = primary.read(BACKUP_ACKS.whole()) else { return };
+    let Some(wait) = description.action_mut(&WAIT) else { return };
 
-    let nodes = NodeSet::full(scene.cluster.config().nodes);
+    let nodes = NodeSet::full(context.cluster.config().nodes);
     let newest_write = wait.number("number");
     let silent = nodes_where(nodes, |node| node != wait.node() && acknowledged.get(node) < newest_write);
     wait.set("names", silent).set_cause("rule.passive.wait.missing");

@@ -3,12 +3,12 @@
 //! `account.action_mut(rule)` is the [statement](crate::account::Statement) that the node has followed this rule, if
 //! it has. Its arguments, such as `transaction`, are the values that the node recorded with the rule. `set` adds an
 //! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
-//! entry of the message catalog. Functions that take a [`Scene`] also look at the other nodes and at the past.
+//! entry of the message catalog. Functions that take a [`StepContext`] also look at the other nodes and at the past.
 
 use super::Narrator;
-use crate::account::{Account, Scene, Weight};
+use crate::account::{StepContext, StepDescription, Weight};
 use crate::protocol::news::is_rejection;
-use crate::protocol::two_phase_commit::Server;
+use crate::protocol::two_phase_commit::TwoPhaseCommit;
 use crate::protocol::two_phase_commit::fields::DECISION;
 use crate::protocol::two_phase_commit::message::INQUIRE;
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
@@ -30,13 +30,13 @@ pub(super) static NARRATOR: Narrator = Narrator {
     ..Narrator::PLAIN
 };
 
-fn refine(account: &mut Account) {
+fn refine(account: &mut StepDescription) {
     refine_repeated_no(account);
     refine_restart(account);
 }
 
 /// A repeated request is said to be ignored, except that a participant repeats its No.
-fn refine_repeated_no(account: &mut Account) {
+fn refine_repeated_no(account: &mut StepDescription) {
     let says_no = account.step.sent.iter().any(|message| is_rejection(&**message));
     if says_no && let Some(repeated) = account.action_mut(&ONCE) {
         repeated
@@ -46,17 +46,17 @@ fn refine_repeated_no(account: &mut Account) {
 }
 
 /// Explains a restart by what the node finds on its disk: a decision, or a transaction that it has prepared.
-fn refine_restart(account: &mut Account) {
-    let decision = account.step.change.as_ref().map(|(_, after)| after.read(DECISION.whole()));
+fn refine_restart(account: &mut StepDescription) {
+    let decision = account.step.before_and_after.as_ref().map(|(_, after)| after.read(DECISION.whole()));
     if decision.is_some_and(|decision| decision.is_truthy())
         && let Some(restart) = account.action_mut(&RESTART)
     {
         restart.set_cause("rule.two-phase-commit.restart.committed");
     }
 
-    let Some((_, after)) = Account::states::<Server>(&account.step) else { return };
-    let prepared = after.prepared();
-    let is_participant = !after.coordinates();
+    let Some((_, after)) = StepDescription::states::<TwoPhaseCommit>(&account.step) else { return };
+    let prepared = after.transaction_in_doubt();
+    let is_participant = !after.is_coordinator();
     let Some(restart) = account.action_mut(&RESTART) else { return };
     if let Some(transaction) = prepared {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.in-doubt");
@@ -65,31 +65,31 @@ fn refine_restart(account: &mut Account) {
     }
 }
 
-fn add_context(account: &mut Account, scene: &Scene<'_>) {
-    explain_yes_vote(account, scene);
-    explain_undecided_transactions(account, scene);
-    explain_unpersisted_commit(account, scene);
-    explain_repeated_inquiry(account, scene);
+fn add_context(account: &mut StepDescription, context: &StepContext<'_>) {
+    explain_yes_vote(account, context);
+    explain_undecided_transactions(account, context);
+    explain_unpersisted_commit(account, context);
+    explain_repeated_inquiry(account, context);
 }
 
 /// Says so if the coordinator has lost a commit in its crash.
-fn explain_unpersisted_commit(account: &mut Account, scene: &Scene<'_>) {
+fn explain_unpersisted_commit(account: &mut StepDescription, context: &StepContext<'_>) {
     let Some(restart) = account.action_mut(&RESTART) else { return };
-    if scene.has_bug(&TELL_BEFORE_WRITE) != Some(true) {
+    if context.has_bug(&TELL_BEFORE_WRITE) != Some(true) {
         return;
     }
-    let Some(before) = scene.before_crash(restart.node()) else { return };
-    let after = scene.cluster.node(restart.node());
+    let Some(before) = context.before_crash(restart.node()) else { return };
+    let after = context.cluster.node(restart.node());
 
-    if let Some(transaction) = before.of::<Server>().commit_missing_in(after.of()) {
+    if let Some(transaction) = before.state_as::<TwoPhaseCommit>().commit_missing_in(after.state_as()) {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.unpersisted");
     }
 }
 
 /// Says so if a participant has asked for this outcome before.
-fn explain_repeated_inquiry(account: &mut Account, scene: &Scene<'_>) {
+fn explain_repeated_inquiry(account: &mut StepDescription, context: &StepContext<'_>) {
     let Some(inquiry) = account.action_mut(&IN_DOUBT) else { return };
-    let last_about_it = scene.sent_earlier().find(|message| {
+    let last_about_it = context.sent_earlier().find(|message| {
         message.from() == inquiry.node()
             && message.field("transaction").as_ref() == Some(inquiry.value("transaction"))
     });
@@ -100,9 +100,9 @@ fn explain_repeated_inquiry(account: &mut Account, scene: &Scene<'_>) {
 }
 
 /// Says whether a yes vote survives a crash, unless the injected bugs are secret.
-fn explain_yes_vote(account: &mut Account, scene: &Scene<'_>) {
+fn explain_yes_vote(account: &mut StepDescription, context: &StepContext<'_>) {
     if let Some(vote) = account.action_mut(&YES)
-        && let Some(forgets) = scene.has_bug(&FORGET_YES)
+        && let Some(forgets) = context.has_bug(&FORGET_YES)
     {
         if forgets {
             vote.set_consequence("rule.two-phase-commit.yes.volatile");
@@ -115,14 +115,22 @@ fn explain_yes_vote(account: &mut Account, scene: &Scene<'_>) {
 
 /// Says that a restarted coordinator will never commit the transaction that was open at its crash, nor any other of which
 /// it has recorded only the beginning.
-fn explain_undecided_transactions(account: &mut Account, scene: &Scene<'_>) {
+fn explain_undecided_transactions(account: &mut StepDescription, context: &StepContext<'_>) {
     let Some(restart) = account.action_mut(&RESTART) else { return };
-    let newest = scene.before_crash(restart.node()).and_then(|node| node.of::<Server>().newest_open());
+    let newest = context
+        .before_crash(restart.node())
+        .and_then(|node| node.state_as::<TwoPhaseCommit>().newest_open_transaction());
     if let Some(transaction) = newest {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.undecided");
     }
 
-    if scene.cluster.node(restart.node()).of::<Server>().only_begun().any(|number| Some(number) != newest) {
+    if context
+        .cluster
+        .node(restart.node())
+        .state_as::<TwoPhaseCommit>()
+        .undecided_transactions()
+        .any(|number| Some(number) != newest)
+    {
         restart.set_consequence("rule.two-phase-commit.restart.presumes");
     }
 }

@@ -3,8 +3,8 @@
 
 use crate::cli::{env_var, report};
 use crate::i18n::text_layout::{cut, width};
-use crate::lesson::file::{Fault, LessonFile};
-use crate::model::text::{clip, plain};
+use crate::lesson::file::{LessonFile, LessonProblem};
+use crate::model::text::{clip, escape_controls};
 use crate::tui::terminal;
 use std::io::IsTerminal;
 
@@ -40,14 +40,14 @@ impl Severity {
 
 /// Formats faults for the colors and the width that standard error has.
 #[derive(Clone, Copy)]
-pub struct FaultPrinter {
+pub struct ProblemPrinter {
     has_colors: bool,
     columns: usize,
 }
 
-impl FaultPrinter {
+impl ProblemPrinter {
     /// A printer for the terminal of standard error, or for plain text if there is none.
-    pub fn for_stderr(no_color: bool) -> FaultPrinter {
+    pub fn for_stderr(no_color: bool) -> ProblemPrinter {
         let size = if std::io::stderr().is_terminal() { terminal::size().ok() } else { None };
         let columns = match size {
             Some((columns, _rows)) => usize::from(columns).clamp(MIN_COLUMNS, MAX_COLUMNS),
@@ -55,7 +55,7 @@ impl FaultPrinter {
         };
 
         let wants_colors = !no_color && env_var("NO_COLOR").is_none();
-        FaultPrinter { has_colors: wants_colors && report::stderr_takes_escape_codes(), columns }
+        ProblemPrinter { has_colors: wants_colors && report::stderr_takes_escape_codes(), columns }
     }
 
     /// The lines that report a fault in a file.
@@ -63,30 +63,30 @@ impl FaultPrinter {
         self,
         file_name: &str,
         file: &LessonFile,
-        fault: &Fault,
+        problem: &LessonProblem,
         message: &str,
         severity: Severity,
     ) -> String {
         let style = severity.style();
-        let line = fault.line;
-        let column = fault.trouble.column.unwrap_or(1);
+        let line = problem.line;
+        let column = problem.diagnostic.column.unwrap_or(1);
 
-        let location = self.paint(BOLD, &plain(&format!("{file_name}:{line}:{column}:")));
+        let location = self.paint(BOLD, &escape_controls(&format!("{file_name}:{line}:{column}:")));
         let mut text = format!("{location} {}\n", self.paint(style, &clip(message, MAX_CHARS)));
 
         let number = format!("  {line}");
         let numbered_gutter = self.paint(BLUE, &format!("{number} |"));
         let empty_gutter = self.paint(BLUE, &format!("{} |", " ".repeat(number.len())));
 
-        if let Some((source_line, column)) = file.around(line, column, self.columns) {
+        if let Some((source_line, column)) = file.excerpt_around(line, column, self.columns) {
             let available = self.columns.saturating_sub(number.len() + " | ".len());
             let excerpt = Excerpt::around(&source_line, column, available);
             text += &format!("{numbered_gutter} {}\n", excerpt.text);
             text +=
                 &format!("{empty_gutter} {}{}\n", " ".repeat(excerpt.caret_indent), self.paint(style, "^"));
         }
-        for evidence in &fault.evidence {
-            text += &format!("{empty_gutter} {}\n", plain(&clip(evidence, MAX_CHARS)));
+        for evidence in &problem.evidence {
+            text += &format!("{empty_gutter} {}\n", escape_controls(&clip(evidence, MAX_CHARS)));
         }
         text
     }
@@ -130,5 +130,5 @@ fn cut_start(text: &mut String, max_width: usize) {
 
 /// A character in a form that has a known width: a tab becomes spaces, and a control character is escaped.
 fn printable(ch: char) -> String {
-    if ch == '\t' { String::from("  ") } else { plain(&ch.to_string()).into_owned() }
+    if ch == '\t' { String::from("  ") } else { escape_controls(&ch.to_string()).into_owned() }
 }

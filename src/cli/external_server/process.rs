@@ -52,7 +52,7 @@ impl ServerProcess {
             return Err(UiText::plain("written.no-answer"));
         }
         let mut child = lifetime::spawn(command)
-            .map_err(|error| files::io_error("written.start", command, &error).what)?;
+            .map_err(|error| files::io_error("written.start", command, &error).message)?;
 
         let output = Arc::new(SharedOutput::default());
         let (input, requests) = channel();

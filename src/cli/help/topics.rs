@@ -8,8 +8,8 @@ use crate::history::MAX_MOMENTS;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
 use crate::model::{Datum, Profile};
-use crate::session::show::{VIEW_NAMES, shown_view, verb_purpose, view_named};
-use crate::sim::parse::stored_verb;
+use crate::session::show::{VIEW_NAMES, displayed_view_name, verb_purpose, view_named};
+use crate::sim::parse::canonical_verb;
 use crate::sim::script::ALL_FORMS;
 use crate::tui::lab::keys::help_lines;
 
@@ -62,7 +62,7 @@ fn is_spelling_of(word: &str, name: &str) -> bool {
 /// The help on a script command, a topic, a protocol, a bug or a view. If a word names several, the first counts.
 pub(super) fn find(word: &str, catalog: &'static MessageCatalog) -> Option<Vec<HelpItem>> {
     // `show` is a script command too, but its topic says more.
-    if let Some(verb) = stored_verb(word)
+    if let Some(verb) = canonical_verb(word)
         && verb != "show"
         && let Some((_, forms)) = ALL_FORMS.iter().copied().find(|(name, _)| *name == verb)
     {
@@ -140,7 +140,7 @@ fn views(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut items = vec![HelpItem::text(catalog.get("topic.show"))];
     for name in VIEW_NAMES {
         let key = format!("complete.show-{name}");
-        items.push(HelpItem::row(format!("show {}", shown_view(name)), catalog.get(&key)));
+        items.push(HelpItem::row(format!("show {}", displayed_view_name(name)), catalog.get(&key)));
     }
 
     items.push(HelpItem::text(format!("\n{}", catalog.get("topic.why-not"))));
@@ -152,8 +152,8 @@ fn views(catalog: &MessageCatalog) -> Vec<HelpItem> {
 fn question_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut rows = Vec::new();
     for question in profile.why_not {
-        let arguments: Vec<&'static str> = question.blanks.iter().map(|blank| blank.name()).collect();
-        let form = format!("show why-not {} {}", question.word, arguments.join(" ").to_uppercase());
+        let arguments: Vec<&'static str> = question.parameters.iter().map(|blank| blank.name()).collect();
+        let form = format!("show why-not {} {}", question.name, arguments.join(" ").to_uppercase());
 
         // A list of one item makes the sentence singular.
         let placeholder = |name: &str| Datum::List(vec![name.to_uppercase().into()]);
@@ -193,7 +193,7 @@ fn options(catalog: &MessageCatalog) -> Vec<HelpItem> {
 }
 
 fn option_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<HelpItem> {
-    let rows = profile.choices.iter().map(|choice| {
+    let rows = profile.options.iter().map(|choice| {
         let form = format!("{}={}", choice.name, choice.valid_values().replace(", ", "|"));
         HelpItem::row(form, catalog.get(&format!("option.{}", choice.name)))
     });

@@ -6,7 +6,7 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::judge::problems::Severity;
 use crate::judge::verdict::VerdictKind;
-use crate::model::text::plain;
+use crate::model::text::escape_controls;
 use std::collections::BTreeMap;
 
 /// The catalog keys of the word that stands for a wrong trace in the table, and of its line in the legend.
@@ -58,10 +58,10 @@ pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> CommandResult 
         out.line("");
     }
     for note in notes {
-        out.line(plain(&note));
+        out.line(escape_controls(&note));
     }
 
-    if rows.iter().all(|row| row.outcome == VerdictKind::Unread)
+    if rows.iter().all(|row| row.outcome == VerdictKind::Unchecked)
         && let Some(first) = rows.first()
     {
         let values = [("test", first.test.clone().into()), ("why", first.explanation.clone().into())];
@@ -89,7 +89,7 @@ impl Row {
         }
         match self.outcome {
             VerdictKind::Wrong | VerdictKind::Stuck | VerdictKind::Incomplete => format!("{word}: {rule}"),
-            VerdictKind::Right | VerdictKind::Partly | VerdictKind::Unread => word.into(),
+            VerdictKind::Correct | VerdictKind::PartlyChecked | VerdictKind::Unchecked => word.into(),
         }
     }
 }
@@ -99,7 +99,11 @@ fn list(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     let mut lines = Vec::new();
     for row in rows {
         let location = row.location.as_deref().unwrap_or_default();
-        lines.push(vec![plain(&row.test).into_owned(), row.cell(catalog), plain(location).into_owned()]);
+        lines.push(vec![
+            escape_controls(&row.test).into_owned(),
+            row.cell(catalog),
+            escape_controls(location).into_owned(),
+        ]);
     }
     lines
 }
@@ -122,11 +126,11 @@ fn grid(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     }
 
     let mut header = vec![String::new()];
-    header.extend(tests.iter().map(|test| plain(test).into_owned()));
+    header.extend(tests.iter().map(|test| escape_controls(test).into_owned()));
 
     let mut lines = vec![header];
     for (student, mut cells) in students {
-        cells.insert(0, plain(student).into_owned());
+        cells.insert(0, escape_controls(student).into_owned());
         lines.push(cells);
     }
     lines

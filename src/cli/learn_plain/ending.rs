@@ -7,7 +7,7 @@ use crate::lesson::library::LessonCard;
 use crate::lesson::sheet::SheetItem;
 use crate::lesson::{Page, Runner};
 use crate::model::UiText;
-use crate::model::lookalike::fold;
+use crate::model::lookalike::fold_to_ascii;
 use crate::progress::score::Score;
 
 impl PlainLesson {
@@ -78,12 +78,13 @@ impl PlainLesson {
     fn wants_retry(&mut self, count: usize) -> Result<bool, Failure> {
         self.print_message(&UiText::plain("course.retry-plain").with("count", count));
         self.out.flush();
-        Ok(self.input.next_line()?.is_some_and(|line| fold(&line).trim() == "retry"))
+        Ok(self.input.next_line()?.is_some_and(|line| fold_to_ascii(&line).trim() == "retry"))
     }
 
     /// Asks one question without the rest of its lesson, and prints the pages that answer it.
     fn retry(&mut self, card: &LessonCard, task_id: &str) -> Result<Flow, Failure> {
-        self.runner = Runner::new(card.lesson(), self.catalog.language).map_err(|fault| fault.trouble)?;
+        self.runner =
+            Runner::new(card.lesson(), self.catalog.language).map_err(|problem| problem.diagnostic)?;
         self.runner.keys = command_for_key;
         self.runner.go_to(self.runner.lesson().task(task_id).unwrap_or_default());
         self.name.clone_from(&card.id);
@@ -92,7 +93,7 @@ impl PlainLesson {
         self.print_message(&UiText::plain("course.retrying").with("title", self.runner.title()));
 
         // The question may refer to what has happened earlier in its lesson.
-        let start = self.runner.playthrough().scenes[0].begin.facts.clone();
+        let start = self.runner.playthrough().played_tasks[0].begin.facts.clone();
         self.print_changes(&start);
 
         loop {

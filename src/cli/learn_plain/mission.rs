@@ -7,11 +7,11 @@ use crate::lesson::Runner;
 use crate::lesson::markup::{Block, plain};
 use crate::lesson::runner::Suggestion;
 use crate::model::UiText;
-use crate::model::lookalike::fold;
-use crate::session::{Session, Stop, describe};
+use crate::model::lookalike::fold_to_ascii;
+use crate::session::{CommandError, Session, describe};
 use crate::sim::script::ScriptCommand;
-use crate::sim::script::resolve::line_of;
-use crate::sim::tasks::finish;
+use crate::sim::script::resolve::command_of;
+use crate::sim::tasks::block_on;
 use std::mem::take;
 
 /// The words for keys that can be typed as they are. The others need a node, a message or a value.
@@ -29,7 +29,7 @@ impl PlainLesson {
         let mut has_moved = self.runner.goals_reached() > 0;
         while self.is_task_open() {
             let Some(line) = self.read_input()? else { return Ok(Flow::Stop) };
-            match fold(&line).trim() {
+            match fold_to_ascii(&line).trim() {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
                 "hint" if self.runner.has_hint() => has_moved |= self.print_written_hint(),
@@ -53,7 +53,8 @@ impl PlainLesson {
     /// the place of the rest. Returns whether that has held back a later hint, which another move should then replace.
     fn print_written_hint(&mut self) -> bool {
         self.runner.hint();
-        let hint = self.runner.turn().and_then(|turn| self.runner.goal_hint(&turn.run)).unwrap_or_default();
+        let hint =
+            self.runner.learner_run().and_then(|turn| self.runner.goal_hint(&turn.run)).unwrap_or_default();
         let Some(beginning) = before_partial_command(&hint) else {
             self.print_blocks(&hint);
             return false;
@@ -71,21 +72,22 @@ impl PlainLesson {
 
     /// Prints the next command of a way. Returns false if no way is known.
     fn suggest_move(&mut self) -> bool {
-        let left_run = self.runner.turn().map(|turn| &turn.run).filter(|run| !self.runner.follows_way(run));
+        let left_run =
+            self.runner.learner_run().map(|turn| &turn.run).filter(|run| !self.runner.follows_way(run));
         if let Some(search) = left_run.and_then(|run| self.runner.search_for_way(run)) {
-            self.runner.keep_way(finish(search));
+            self.runner.keep_way(block_on(search));
         }
         self.avoid_repeated_value();
 
-        let Some(turn) = self.runner.turn() else { return false };
+        let Some(turn) = self.runner.learner_run() else { return false };
         let Some(suggestion) = self.runner.suggestion(&turn.run) else { return false };
         let offer = |phrase: String, command: ScriptCommand| {
             UiText::plain("mission.move-plain").with("move", phrase).with("command", command.to_string())
         };
         let text = match &suggestion {
             Suggestion::Move(event) => {
-                let present = turn.run.present();
-                offer(self.runner.move_phrase(event, present), line_of(event, present))
+                let cluster = turn.run.cluster();
+                offer(self.runner.move_phrase(event, cluster), command_of(event, cluster))
             }
             Suggestion::Arrivals(_) => {
                 offer(self.catalog.get("mission.settle").into(), ScriptCommand::Settle)
@@ -102,7 +104,7 @@ impl PlainLesson {
     }
 
     fn avoid_repeated_value(&mut self) {
-        let Some(turn) = self.runner.turn() else { return };
+        let Some(turn) = self.runner.learner_run() else { return };
         let new_value = self.runner.lesson().unused_value(self.runner.position().task, &turn.facts());
         if let Some(way) = new_value.and_then(|value| self.runner.way_with_new_value(&turn.run, &value)) {
             self.runner.keep_way(Some(way));
@@ -110,14 +112,15 @@ impl PlainLesson {
     }
 
     fn print_credit_notice(&mut self) {
-        let open_turn = self.runner.turn().filter(|_| self.is_task_open());
+        let open_turn = self.runner.learner_run().filter(|_| self.is_task_open());
         if let Some(notice) = open_turn.and_then(|turn| self.runner.credit_notice(&turn.run)) {
             self.print_message(&notice);
         }
     }
 
     fn rewind(&mut self) {
-        let starts_afresh = self.runner.turn().is_some_and(|turn| self.runner.starts_afresh(&turn.run));
+        let starts_afresh =
+            self.runner.learner_run().is_some_and(|turn| self.runner.starts_afresh(&turn.run));
         self.runner.rewind_mission(starts_afresh);
         if starts_afresh {
             self.save_progress();
@@ -127,7 +130,7 @@ impl PlainLesson {
 
     /// Says what has changed since the start, if the mission was resumed.
     fn print_restored_run(&mut self) {
-        if let Some(last) = self.runner.aims().iter().rposition(|(_, is_reached)| *is_reached) {
+        if let Some(last) = self.runner.conditions().iter().rposition(|(_, is_reached)| *is_reached) {
             self.print_message(&UiText::plain("mission.resumed").with("number", last + 1));
             let start = self.runner.checkpoint().facts.clone();
             self.print_changes(&start);
@@ -138,17 +141,17 @@ impl PlainLesson {
     /// Makes a move, and prints its effects, the goals that it has reached and the next one.
     fn report_move(&mut self, command: &str, undo_stack: &mut Vec<MomentId>) {
         let facts_before = self.runner.facts();
-        let goals_before = self.runner.aims();
-        let credit_notice = |runner: &Runner| runner.credit_notice(&runner.turn()?.run);
+        let goals_before = self.runner.conditions();
+        let credit_notice = |runner: &Runner| runner.credit_notice(&runner.learner_run()?.run);
         let notice_before = credit_notice(&self.runner);
 
         match self.make_move(command, undo_stack) {
             Ok(()) => self.print_changes(&facts_before),
-            Err(stop) => self.out.line(describe::stop(&stop, self.catalog)),
+            Err(stop) => self.out.line(describe::command_error(&stop, self.catalog)),
         }
         self.print_new_notes();
         for (index, ((_, is_reached), (_, was_reached))) in
-            self.runner.aims().into_iter().zip(goals_before).enumerate()
+            self.runner.conditions().into_iter().zip(goals_before).enumerate()
         {
             if is_reached && !was_reached {
                 self.save_progress();
@@ -162,7 +165,7 @@ impl PlainLesson {
     }
 
     /// `undo_stack` has the state before each earlier move.
-    fn make_move(&mut self, command: &str, undo_stack: &mut Vec<MomentId>) -> Result<(), Stop> {
+    fn make_move(&mut self, command: &str, undo_stack: &mut Vec<MomentId>) -> Result<(), CommandError> {
         let before = self.moment();
         match command {
             "rewind" => {
@@ -182,15 +185,15 @@ impl PlainLesson {
     }
 
     /// Undoes the last move or, if the goal is missed, all steps since it was not. A restored run goes back by steps.
-    fn undo_move(&mut self, undo_stack: &mut Vec<MomentId>) -> Result<(), Stop> {
-        let (Some(turn), Some(progress)) = (self.runner.turn(), self.runner.mission_progress()) else {
+    fn undo_move(&mut self, undo_stack: &mut Vec<MomentId>) -> Result<(), CommandError> {
+        let (Some(turn), Some(progress)) = (self.runner.learner_run(), self.runner.mission_progress()) else {
             return Ok(());
         };
         let history = turn.run.history();
 
         let command = if progress.miss(&turn.facts()).is_some() && self.runner.is_chained() {
             let moment = progress.last_chance(&turn.run);
-            undo_stack.retain(|earlier| !history.leads_to(moment, *earlier));
+            undo_stack.retain(|earlier| !history.is_ancestor(moment, *earlier));
             ScriptCommand::Goto(moment as u64)
         } else if let Some(moment) = undo_stack.pop() {
             ScriptCommand::Goto(moment as u64)
@@ -203,11 +206,11 @@ impl PlainLesson {
     }
 
     fn moment(&self) -> MomentId {
-        self.runner.turn().map_or(0, |turn| turn.run.history().cursor())
+        self.runner.learner_run().map_or(0, |turn| turn.run.history().cursor())
     }
 
     fn print_current_goal(&mut self) {
-        let goals = self.runner.aims();
+        let goals = self.runner.conditions();
         let index = self.runner.goal_index();
         let Some((goal, _)) = goals.get(index) else {
             let is_played = self.runner.has_played_ending();
@@ -232,16 +235,16 @@ impl PlainLesson {
 fn before_partial_command(text: &[Block]) -> Option<String> {
     let mut spans = text.iter().flat_map(|block| &block.spans);
     let partial = spans.find(|span| {
-        span.style.key && !span.style.value && !WHOLE_COMMANDS.contains(&span.words.trim_matches('`'))
+        span.style.key && !span.style.value && !WHOLE_COMMANDS.contains(&span.text.trim_matches('`'))
     })?;
 
     let whole = plain(text).join("\n");
-    let (before, _) = whole.split_once(&partial.words)?;
+    let (before, _) = whole.split_once(&partial.text)?;
     let ends = [". ", "? ", "! ", "\n", "。", "？", "！"].map(|end| Some(before.rfind(end)? + end.len()));
     Some(before[..ends.into_iter().flatten().max().unwrap_or(0)].trim_end().into())
 }
 
-fn play_phase(run: &mut Session) -> Result<(), Stop> {
+fn play_phase(run: &mut Session) -> Result<(), CommandError> {
     let plan = run.plan_phase(0);
-    Ok(run.play(&plan)?)
+    Ok(run.apply_plan(&plan)?)
 }

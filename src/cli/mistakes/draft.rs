@@ -8,13 +8,13 @@
 
 use super::kind::{self, Kind, Known};
 use super::line::{Line, TypedOption, find_option, takes_separate_value};
-use super::slot::{Slot, slot_for, takes};
+use super::slot::{ArgumentPosition, slot_for, takes};
 use super::synonyms::{is_argument_label, options_called};
 use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS};
 use crate::i18n::Language;
 use crate::lesson::{course, library};
 use crate::model::Profile;
-use crate::model::text::{nearest, number};
+use crate::model::text::{nearest, parse_number};
 use clap::Command;
 use std::path::Path;
 
@@ -134,7 +134,7 @@ impl<'a> Draft<'a> {
     fn correct_value(&mut self, option: &mut TypedOption) {
         let Some(value) = &option.value else { return };
         let Some(known) = Known::of(value) else { return };
-        let Some(Slot::After(flag)) = slot_for(self.name(), known.kind) else { return };
+        let Some(ArgumentPosition::After(flag)) = slot_for(self.name(), known.kind) else { return };
 
         // The name of a bug is left as it was typed.
         let belongs_to_option = flag == option.flag;
@@ -185,7 +185,7 @@ impl<'a> Draft<'a> {
 
         // Or it may only label an argument, as in `try --server raft.py`.
         let slot = Known::of(&value).and_then(|known| slot_for(self.name(), known.kind));
-        if slot == Some(Slot::Argument) { self.add_word(&value) } else { Err(DoesNotFit) }
+        if slot == Some(ArgumentPosition::Argument) { self.add_word(&value) } else { Err(DoesNotFit) }
     }
 
     /// Replaces words that describe a lesson, such as `split brain`, with the id of the best match. A number stands for
@@ -193,7 +193,8 @@ impl<'a> Draft<'a> {
     fn look_up_lesson(&mut self, language: Language) {
         let query = self.unplaced.join(" ");
 
-        if let Some((_, card)) = (1..).zip(course::route()).find(|(place, _)| number(&query) == Some(*place))
+        if let Some((_, card)) =
+            (1..).zip(course::route()).find(|(place, _)| parse_number(&query) == Some(*place))
         {
             self.unplaced = vec![card.id.clone()];
             self.is_changed = true;
@@ -237,12 +238,12 @@ impl<'a> Draft<'a> {
         }
 
         match slot_for(self.name(), known.kind).ok_or(DoesNotFit)? {
-            Slot::Argument => {
+            ArgumentPosition::Argument => {
                 // Another name of a protocol is no mistake.
                 self.is_changed |= known.text != word && known.kind != Kind::Protocol;
                 self.arguments.push(known);
             }
-            Slot::After(flag) => {
+            ArgumentPosition::After(flag) => {
                 self.is_changed = true;
                 self.options.push(TypedOption::new(flag, known.text));
             }
@@ -352,7 +353,7 @@ fn supports(profile: &Profile, option: &TypedOption) -> bool {
     let value = option.value.as_deref().unwrap_or_default();
     match &*option.flag {
         "--bug" | "--break" => value.split(',').all(|name| profile.bug(name).is_some()),
-        "--option" => profile.choices.iter().any(|choice| value.split('=').next() == Some(choice.name)),
+        "--option" => profile.options.iter().any(|choice| value.split('=').next() == Some(choice.name)),
         _ => true,
     }
 }

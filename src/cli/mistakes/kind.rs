@@ -4,7 +4,7 @@ use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS, SCHEMA};
 use crate::cli::external_server::{LANGUAGES, ProgramLanguage};
 use crate::lesson::library::library;
 use crate::model::decoding::decode;
-use crate::model::text::{nearest, number};
+use crate::model::text::{nearest, parse_number};
 use crate::session::incidents;
 use crate::sim::parse::{first_word, is_blank};
 use crate::storage::files;
@@ -133,7 +133,7 @@ fn as_name(word: &str) -> Option<Known> {
 
     if incidents::script(word).is_some() {
         Some(Known::new(Kind::Script, word))
-    } else if number(word).is_some() {
+    } else if parse_number(word).is_some() {
         Some(Known::new(Kind::Number, word))
     } else if ["==", "|", ">", "<", " in "].iter().any(|sign| word.contains(sign)) {
         Some(Known::new(Kind::Expression, word))
@@ -147,7 +147,7 @@ fn as_setting(word: &str) -> Option<Known> {
     let (key, value) = word.split_once('=').unwrap_or((word, "on"));
     let key = normalize_option_name(key);
 
-    let mut options = PROTOCOLS.iter().flat_map(|entry| entry.profile.choices);
+    let mut options = PROTOCOLS.iter().flat_map(|entry| entry.profile.options);
     let option = options.find(|option| normalize_option_name(option.name) == key)?;
     Some(Known::new(Kind::Setting, format!("{}={value}", option.name)))
 }

@@ -10,8 +10,8 @@ use super::line::{Line, find_option, quoted};
 use super::synonyms::commands_called;
 use crate::cli::help::topics;
 use crate::i18n::Language;
-use crate::model::text::{join, number};
-use crate::sim::parse::stored_verb;
+use crate::model::text::{join, parse_number};
+use crate::sim::parse::canonical_verb;
 use clap::Command;
 
 /// The commands to try, in this order, for words that the typed command does not take.
@@ -75,7 +75,7 @@ fn parses(words: &[String], program: &Command) -> bool {
 /// The first word, if `synod help` explains it and it is not a synonym of a command.
 fn help_topic(words: &[String]) -> Option<String> {
     let first = words.first()?.to_lowercase();
-    let has_help = topics::named(&first).is_some() || stored_verb(&first).is_some();
+    let has_help = topics::named(&first).is_some() || canonical_verb(&first).is_some();
     if has_help && commands_called(&first).is_empty() { Some(first) } else { None }
 }
 
@@ -144,7 +144,7 @@ fn takes_all_words(command: &Command, line: &Line, language: Language) -> bool {
 /// The other commands to try if the typed one does not take these words.
 fn candidates_for_foreign_words(typed: &str, words: &[String]) -> Vec<&'static str> {
     // A number may mean anything to the typed command, so it is no reason to try another.
-    if words.iter().any(|word| number(word).is_some()) {
+    if words.iter().any(|word| parse_number(word).is_some()) {
         return Vec::new();
     }
 

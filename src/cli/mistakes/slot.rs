@@ -8,7 +8,7 @@ const RUN_A_CLUSTER: [&str; 6] = ["lab", "play", "diagram", "measure", "search",
 
 /// A position on a command line.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Slot {
+pub enum ArgumentPosition {
     /// A positional argument.
     Argument,
     /// The value of the option with this flag.
@@ -16,31 +16,31 @@ pub enum Slot {
 }
 
 /// Where a command takes a kind of word, if it takes it at all.
-pub fn slot_for(command: &str, kind: Kind) -> Option<Slot> {
+pub fn slot_for(command: &str, kind: Kind) -> Option<ArgumentPosition> {
     let runs_cluster = RUN_A_CLUSTER.contains(&command);
     let slot = match (kind, command) {
-        (Kind::Protocol, "new-lesson") => Slot::After("--protocol"),
-        (Kind::Protocol, "write" | "try" | "practice" | "rules" | "facts") => Slot::Argument,
-        (Kind::Protocol, _) if runs_cluster => Slot::Argument,
+        (Kind::Protocol, "new-lesson") => ArgumentPosition::After("--protocol"),
+        (Kind::Protocol, "write" | "try" | "practice" | "rules" | "facts") => ArgumentPosition::Argument,
+        (Kind::Protocol, _) if runs_cluster => ArgumentPosition::Argument,
 
-        (Kind::Script, "search") => Slot::After("--from"),
-        (Kind::Script, "lab" | "play" | "diagram" | "measure" | "page") => Slot::Argument,
-        (Kind::Trace, "lab" | "play" | "diagram" | "page" | "judge") => Slot::Argument,
-        (Kind::Lesson, "learn" | "page") => Slot::Argument,
-        (Kind::LessonFile, "learn" | "page" | "check") => Slot::Argument,
-        (Kind::History, "linearizable") => Slot::Argument,
-        (Kind::Progress, "progress") => Slot::Argument,
-        (Kind::Output, "diagram" | "page") => Slot::After("-o"),
+        (Kind::Script, "search") => ArgumentPosition::After("--from"),
+        (Kind::Script, "lab" | "play" | "diagram" | "measure" | "page") => ArgumentPosition::Argument,
+        (Kind::Trace, "lab" | "play" | "diagram" | "page" | "judge") => ArgumentPosition::Argument,
+        (Kind::Lesson, "learn" | "page") => ArgumentPosition::Argument,
+        (Kind::LessonFile, "learn" | "page" | "check") => ArgumentPosition::Argument,
+        (Kind::History, "linearizable") => ArgumentPosition::Argument,
+        (Kind::Progress, "progress") => ArgumentPosition::Argument,
+        (Kind::Output, "diagram" | "page") => ArgumentPosition::After("-o"),
 
-        (Kind::Language, "write" | "trace-lines") => Slot::Argument,
-        (Kind::Server, "try") => Slot::Argument,
-        (Kind::Server, _) if runs_cluster => Slot::After("--server"),
+        (Kind::Language, "write" | "trace-lines") => ArgumentPosition::Argument,
+        (Kind::Server, "try") => ArgumentPosition::Argument,
+        (Kind::Server, _) if runs_cluster => ArgumentPosition::After("--server"),
 
-        (Kind::Expression, "search") => Slot::After("--until"),
-        (Kind::Expression, "measure") => Slot::After("--value"),
-        (Kind::Bug, _) if runs_cluster => Slot::After("--bug"),
-        (Kind::Setting, _) if runs_cluster => Slot::After("--option"),
-        (Kind::Number, _) if runs_cluster => Slot::After("--nodes"),
+        (Kind::Expression, "search") => ArgumentPosition::After("--until"),
+        (Kind::Expression, "measure") => ArgumentPosition::After("--value"),
+        (Kind::Bug, _) if runs_cluster => ArgumentPosition::After("--bug"),
+        (Kind::Setting, _) if runs_cluster => ArgumentPosition::After("--option"),
+        (Kind::Number, _) if runs_cluster => ArgumentPosition::After("--nodes"),
         _ => return None,
     };
     Some(slot)

@@ -1,8 +1,8 @@
 //! The picture on a script's slide. It is drawn by a lab without a screen, and moves as the lab does after a key.
 
 use super::picture::{DiagramRenderer, Frames, PictureMarkup, alt_text, image};
-use crate::diagram::Show;
-use crate::diagram::board::Parts;
+use crate::diagram::Visibility;
+use crate::diagram::board::ShownParts;
 use crate::i18n::Language;
 use crate::tui::lab::{Lab, slide};
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ pub fn draw(
 
     // Screen readers get the description of a lesson's page that shows everything.
     let history = lab.session.history();
-    let parts = Parts::new(Show::all(lab.facts.profile, lab.facts.config.nodes));
+    let parts = ShownParts::new(Visibility::all(lab.facts.profile, lab.facts.config.nodes));
     let (still, states) = parts.animate(history, (history.cursor(), history.cursor()), &|_| usize::MAX);
 
     let mut pictures = BTreeMap::new();

@@ -15,9 +15,9 @@ use super::sheet::{Heading, Sheet, Solution, StepContent};
 use crate::cli::learn::load_lesson;
 use crate::cli::report::Failure;
 use crate::diagram::Diagram;
-use crate::diagram::animation::Begins;
+use crate::diagram::animation::AnimationStart;
 use crate::diagram::board::BoardState;
-use crate::diagram::board::Parts;
+use crate::diagram::board::ShownParts;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::sizes::Reserve;
 use crate::i18n::MessageCatalog;
@@ -47,7 +47,7 @@ pub fn sheet(
     loop {
         // The text cites the results of searches, so they must be finished.
         let wait = true;
-        runner.prove(wait);
+        runner.start_searches(wait);
 
         let position = runner.position();
         if current_task != Some(position.task) {
@@ -64,7 +64,7 @@ pub fn sheet(
 
         let has_advanced = match position.page {
             Page::End => false,
-            Page::Turn => runner.show_solution(),
+            Page::Exercise => runner.show_solution(),
             // A question needs no answer: all options are printed, and the lesson continues alike after each.
             _ => runner.skip().is_ok(),
         };
@@ -81,7 +81,7 @@ fn empty_sheet(runner: &mut Runner, with_detail: bool) -> Sheet {
     Sheet::new(languages, |language| {
         runner.language = language;
         // The objective would give away a secret bug.
-        let subtitle = if lesson.setup.config.secret { String::new() } else { runner.objective() };
+        let subtitle = if lesson.setup.config.hides_bugs { String::new() } else { runner.objective() };
         Heading { title: runner.title(), subtitle }
     })
 }
@@ -94,7 +94,7 @@ fn task_title(runner: &Runner, catalog: &MessageCatalog) -> String {
 /// Whether the current page would give away the solution of a task or the answer to the exam question.
 fn reveals_solution(runner: &Runner) -> bool {
     match runner.position().page {
-        Page::Text | Page::Turn | Page::Exam => false,
+        Page::Text | Page::Exercise | Page::Exam => false,
         Page::End if runner.lesson().exam().is_some() => true,
         _ => runner.task().kind != TaskKind::Read,
     }
@@ -145,7 +145,7 @@ struct Illustration {
     /// The index of the current task.
     task: usize,
     /// Which parts of the state the boards show.
-    parts: Parts,
+    parts: ShownParts,
     /// The lesson's run, followed by its twin if it is compared with one.
     runs: Vec<ShownRun>,
     has_twin: bool,
@@ -204,7 +204,7 @@ impl Illustration {
 
     /// Whether the animation begins at an earlier moment of the run.
     fn goes_back(&self) -> bool {
-        self.clip.as_ref().is_some_and(|clip| clip.animation.begins == Begins::Earlier)
+        self.clip.as_ref().is_some_and(|clip| clip.animation.begins == AnimationStart::Earlier)
     }
 
     /// Draws a playable cluster if there is one, or else an animation, or else still diagrams.
@@ -238,7 +238,7 @@ impl Illustration {
         catalog: &'static MessageCatalog,
     ) -> PictureMarkup {
         let side_names = self.lesson.twin_at(self.task).and_then(|twin| twin.sides.get(catalog.language));
-        let mut side_names = side_names.into_iter().flatten().map(|name| name.written.get_ref().clone());
+        let mut side_names = side_names.into_iter().flatten().map(|name| name.source.get_ref().clone());
 
         let mut picture = PictureMarkup::default();
         for run in &self.runs {
@@ -254,16 +254,16 @@ impl Illustration {
 /// The current task, if it is the learner's turn and the task can be solved on the page.
 fn playable_task(runner: &Runner) -> Option<PlayableTask> {
     // A mission has too many states for a page, which shows its goals, its hints and its solution instead.
-    if runner.position().page != Page::Turn || runner.is_mission() {
+    if runner.position().page != Page::Exercise || runner.is_mission() {
         return None;
     }
-    PlayableTask::explore(runner.turn()?.run.present().fork(), runner.lesson(), runner.position().task)
+    PlayableTask::explore(runner.learner_run()?.run.cluster().fork(), runner.lesson(), runner.position().task)
 }
 
 /// The animation of the current page, unless it is empty or a chart takes its place.
 fn clip(runner: &Runner) -> Option<Clip> {
     let (animation, overviews) = runner.animation()?;
-    if animation.rounds.is_empty() || runner.facts().chart.is_some() {
+    if animation.rounds.is_empty() || runner.facts().shown_measurement.is_some() {
         return None;
     }
     Some(Clip { animation, overviews })

@@ -1,7 +1,7 @@
 //! The text of a lesson's current page, as the values that `page.html` needs.
 //!
-//! A lesson has pages for a text or question, for each animation (`Page::Film`), for the learner's turn, for the
-//! answer, and for the closing exam question. Each paragraph has a `Tone`, which becomes one of the template's classes:
+//! A lesson has pages for a text or question, for each animation (`Page::Animation`), for the learner's turn, for the
+//! answer, and for the closing exam question. Each paragraph has a `TextRole`, which becomes one of the template's classes:
 //!
 //! | Class | Paragraph |
 //! |---|---|
@@ -13,7 +13,7 @@
 //! | `options`, `answers` | The options of a question, before and after it is answered |
 
 use crate::lesson::format::TaskKind;
-use crate::lesson::{Page, Runner, markup::Block, sheet::Tone};
+use crate::lesson::{Page, Runner, markup::Block, sheet::TextRole};
 use minijinja::{Value, context};
 
 /// What the text of a step needs to know beyond the lesson.
@@ -55,7 +55,7 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
     context! {
         said => paragraphs,
         is_back => info.goes_back,
-        is_turn => page == Page::Turn,
+        is_turn => page == Page::Exercise,
         is_own => info.is_playable,
         is_mission => runner.is_mission(),
         // The lesson continues from the answer, so whatever follows a question may give it away.
@@ -81,13 +81,13 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
     let mut paragraphs: Vec<Paragraph> = Vec::new();
     for mut item in runner.items() {
         // The keys of the terminal do not work on a page. A mission keeps them, because it is played in the lab.
-        if page == Page::Turn && !runner.is_mission() {
+        if page == Page::Exercise && !runner.is_mission() {
             item.blocks.retain(|block| !mentions_key(block));
         }
-        let Some(class) = class_of(item.tone, &item.blocks, runner) else { continue };
+        let Some(class) = class_of(item.role, &item.blocks, runner) else { continue };
 
         // The template prints all options of a question where it finds the first one.
-        let is_option = item.tone.is_block();
+        let is_option = item.role.is_block();
         let continues_options =
             is_option && paragraphs.last().is_some_and(|(previous, _)| *previous == class);
         if !continues_options {
@@ -95,7 +95,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
         }
     }
 
-    if matches!(page, Page::Film(_)) {
+    if matches!(page, Page::Animation(_)) {
         paragraphs.push(("say", runner.caption()));
     }
     paragraphs
@@ -107,34 +107,38 @@ fn mentions_key(block: &Block) -> bool {
 }
 
 /// The class of a paragraph, or `None` if it is left out.
-fn class_of(tone: Tone, blocks: &[Block], runner: &Runner) -> Option<&'static str> {
+fn class_of(tone: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'static str> {
     let page = runner.position().page;
 
     // Beside an animation, earlier text is repeated only if it is a question.
-    let hides_earlier_text = matches!(page, Page::Film(_)) && runner.task().kind != TaskKind::Predict;
+    let hides_earlier_text = matches!(page, Page::Animation(_)) && runner.task().kind != TaskKind::Predict;
 
     match tone {
         // The options of a question.
-        Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Past => {
+        TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::OtherOption => {
             Some(if page == Page::Text { "options" } else { "answers" })
         }
-        Tone::Aim(_) | Tone::BrokenAim | Tone::NewRule => Some("aim"),
+        TextRole::Condition(_) | TextRole::BrokenCondition | TextRole::NewRule => Some("aim"),
         // Hints are passed to the template separately, and the list of deliverable messages is for the terminal.
-        Tone::Hint | Tone::Message(_) => None,
-        Tone::Was if hides_earlier_text => None,
-        Tone::Say | Tone::Tell | Tone::Was | Tone::Keep if blocks.is_empty() => None,
-        Tone::Say => Some("say"),
-        Tone::Tell => Some("tell"),
-        Tone::Was => Some("was"),
-        Tone::Keep => Some("keep"),
+        TextRole::Hint | TextRole::Message(_) => None,
+        TextRole::Earlier if hides_earlier_text => None,
+        TextRole::Important | TextRole::Explanation | TextRole::Earlier | TextRole::Conclusion
+            if blocks.is_empty() =>
+        {
+            None
+        }
+        TextRole::Important => Some("say"),
+        TextRole::Explanation => Some("tell"),
+        TextRole::Earlier => Some("was"),
+        TextRole::Conclusion => Some("keep"),
     }
 }
 
 /// The paragraphs of the last page: the exam question and its model answer.
 fn exam_paragraphs(runner: &Runner) -> Vec<Paragraph> {
     let paragraphs = runner.exam().into_iter().map(|(tone, blocks)| match tone {
-        Tone::Was => ("was", blocks),
-        Tone::Tell => ("tell", blocks),
+        TextRole::Earlier => ("was", blocks),
+        TextRole::Explanation => ("tell", blocks),
         _ => ("say", blocks),
     });
     paragraphs.collect()
@@ -142,7 +146,7 @@ fn exam_paragraphs(runner: &Runner) -> Vec<Paragraph> {
 
 /// Each possible answer to the current question, and why it is right or wrong.
 fn answers(runner: &Runner) -> Vec<Value> {
-    let played_task = &runner.playthrough().scenes[runner.position().task];
+    let played_task = &runner.playthrough().played_tasks[runner.position().task];
     let correct = played_task.correct_option(runner.task());
 
     let mut answers = Vec::new();

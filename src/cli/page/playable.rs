@@ -5,7 +5,7 @@
 
 use super::picture::{DiagramRenderer, PictureMarkup, Room, fit_board};
 use crate::diagram::Diagram;
-use crate::diagram::board::Parts;
+use crate::diagram::board::ShownParts;
 use crate::i18n::MessageCatalog;
 use crate::lesson::format::{Lesson, Task};
 use crate::model::{Event, Facts, MessageId};
@@ -51,7 +51,7 @@ impl PlayableTask {
     pub fn draw(
         &self,
         renderer: &mut DiagramRenderer,
-        parts: &Parts,
+        parts: &ShownParts,
         room: Room,
         catalog: &'static MessageCatalog,
     ) -> PictureMarkup {
@@ -84,7 +84,7 @@ fn reachable_states(start: Box<dyn Simulation>, task: &Task) -> Option<Vec<State
     while let Some(cluster) = queue.pop_front() {
         let facts = Arc::new(cluster.facts());
         let is_solved = task.expect.iter().all(|condition| condition.is_true(&facts));
-        let events = if is_solved { Vec::new() } else { cluster.enabled() };
+        let events = if is_solved { Vec::new() } else { cluster.enabled_events() };
 
         let mut deliveries = Vec::new();
         for event in events {
@@ -113,7 +113,7 @@ fn reachable_states(start: Box<dyn Simulation>, task: &Task) -> Option<Vec<State
 fn describe_deliveries(state: &State, diagram: &Diagram, catalog: &MessageCatalog) -> Vec<Value> {
     let mut moves = Vec::new();
     for delivery in &state.deliveries {
-        if let Some(message) = diagram.notes.iter().find(|shown| MessageId(shown.id) == delivery.message) {
+        if let Some(message) = diagram.messages.iter().find(|shown| MessageId(shown.id) == delivery.message) {
             moves.push(json!([message.description(catalog), delivery.next_state]));
         }
     }

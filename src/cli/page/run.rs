@@ -7,7 +7,7 @@
 use super::lab_picture;
 use super::picture::{DiagramRenderer, PictureMarkup};
 use super::sheet::{Heading, Sheet, StepContent};
-use crate::account::{Account, AccountReader, Explanation};
+use crate::account::{Explanation, StepDescriber, StepDescription};
 use crate::catalog::Recording;
 use crate::cli::args::ClusterArguments;
 use crate::cli::report::{self, Failure};
@@ -17,7 +17,7 @@ use crate::history::timeline::Timeline;
 use crate::i18n::text_layout::width;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{NodeNamesGuard, UiText};
-use crate::session::{Session, Stop, describe};
+use crate::session::{CommandError, Session, describe};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::playback::transition::EarlierView;
@@ -43,7 +43,7 @@ struct Slide {
     remarks: Vec<String>,
     lines: Vec<String>,
     /// The accounts of the events that the lines caused.
-    steps: Vec<Account>,
+    steps: Vec<StepDescription>,
     /// What the lab says about those events together.
     explanation: Option<Explanation>,
     /// Whether the lines went back in the run.
@@ -80,7 +80,7 @@ pub fn sheet(
     let mut session = lines.start(None, &ClusterArguments::default())?;
     report::notices(&lines.notice, catalog);
     // While this guard lives, nodes are printed with the names that a trace gives them.
-    let _names = NodeNamesGuard::new(session.own_names());
+    let _names = NodeNamesGuard::new(session.recorded_names());
 
     // Of a trace, only the steps around the first wrong one are shown.
     let recording = if is_trace { session.setup().recording.clone() } else { None };
@@ -128,7 +128,7 @@ fn title(script: &str, opening: &[String]) -> String {
 
 /// The step of a trace that the page is about: the first wrong one, or the start if the trace is correct.
 fn focus_step(recording: &Recording) -> u64 {
-    recording.opens.map_or(0, |(wrong_step, _)| wrong_step)
+    recording.opening_step.map_or(0, |(wrong_step, _)| wrong_step)
 }
 
 /// Replays the first steps of a trace without showing them.
@@ -142,10 +142,10 @@ fn skip_steps(session: &mut Session, lines: &mut LineReader, count: u64) -> Resu
 
 impl Deck<'_> {
     /// Runs a line that has these comments above it.
-    fn run(&mut self, line: String, remarks: Vec<String>) -> Result<(), Stop> {
+    fn run(&mut self, line: String, remarks: Vec<String>) -> Result<(), CommandError> {
         let Some(command) = self.lab.session.parse(&line)? else { return Ok(()) };
         let has_caption = !remarks.is_empty() || !self.caption.is_empty();
-        let is_shown = !matches!(command, ScriptCommand::At(_) | ScriptCommand::Expect(_));
+        let is_shown = !matches!(command, ScriptCommand::SetClock(_) | ScriptCommand::Expect(_));
         if !has_caption && (!is_shown || names_its_events(&command)) {
             self.steps_without_slide += play(&mut self.lab.session, command, &mut self.events_left)?;
             return Ok(());
@@ -174,8 +174,8 @@ impl Deck<'_> {
                 .pop_if(|slide| slide.remarks.is_empty() && slide.lines.is_empty() && slide.steps.is_empty());
         }
 
-        let is_back = run == earlier_run && !self.lab.session.history().leads_to(from, to);
-        let steps = self.last_accounts(count as usize);
+        let is_back = run == earlier_run && !self.lab.session.history().is_ancestor(from, to);
+        let steps = self.last_descriptions(count as usize);
         let explanation = if run == earlier_run && count > 0 { self.explain(earlier) } else { None };
         let remarks = self.caption.clone();
         self.add(Slide { remarks, lines, steps, explanation, is_back, ..Slide::default() });
@@ -183,12 +183,12 @@ impl Deck<'_> {
     }
 
     /// Goes back over the steps that have no slide yet, and adds one for each of their phases.
-    fn add_phases(&mut self) -> Result<(), Stop> {
+    fn add_phases(&mut self) -> Result<(), CommandError> {
         if self.steps_without_slide == 0 {
             return Ok(());
         }
         let session = &mut self.lab.session;
-        let (last_step, now) = (session.present().step(), session.now());
+        let (last_step, now) = (session.cluster().step_count(), session.now());
         session.run(ScriptCommand::Back(std::mem::take(&mut self.steps_without_slide)), &mut |_| {})?;
 
         while self.lab.facts.step < last_step {
@@ -196,12 +196,12 @@ impl Deck<'_> {
             let recorded = last_step - self.lab.facts.step;
             let count = slide::replay_phase(&mut self.lab, recorded)?;
             let explanation = self.explain(earlier);
-            self.add(Slide { steps: self.last_accounts(count), explanation, ..Slide::default() });
+            self.add(Slide { steps: self.last_descriptions(count), explanation, ..Slide::default() });
         }
 
         // Going back has forgotten any wait after the last step.
         if now > self.lab.session.now() {
-            self.lab.session.run(ScriptCommand::At(now), &mut |_| {})?;
+            self.lab.session.run(ScriptCommand::SetClock(now), &mut |_| {})?;
         }
         Ok(())
     }
@@ -214,13 +214,14 @@ impl Deck<'_> {
         self.lab.shown_explanation().cloned()
     }
 
-    fn last_accounts(&self, count: usize) -> Vec<Account> {
+    fn last_descriptions(&self, count: usize) -> Vec<StepDescription> {
         let history = self.lab.session.history();
         let timeline = Timeline::of(history);
-        let steps = timeline.here().saturating_sub(count as u64) + 1..=timeline.here();
+        let steps =
+            timeline.current_step_number().saturating_sub(count as u64) + 1..=timeline.current_step_number();
 
-        let mut reader = AccountReader::new(history);
-        steps.filter_map(|step| reader.read(timeline.id(step)?)).collect()
+        let mut reader = StepDescriber::new(history);
+        steps.filter_map(|step| reader.read(timeline.moment_id(step)?)).collect()
     }
 
     fn is_animated(&self, moment: MomentId) -> bool {
@@ -250,7 +251,7 @@ impl Deck<'_> {
         for mut slide in self.slides {
             let (moment, run) = slide.origin;
             // The map has the branches of the last run. Earlier runs lead up to its start.
-            let mapped_moment = if run == session.starts() { moment } else { 0 };
+            let mapped_moment = if run == session.run_generation() { moment } else { 0 };
 
             sheet.begin_section(|catalog| catalog.fill("page.moment", &[("moment", moment.into())]));
             sheet.add_step(sheet.next_position(mapped_moment, session.history()), |catalog| StepContent {
@@ -271,8 +272,9 @@ impl Slide {
         let summary = only_event.filter(|_| !self.lines.is_empty()).or_else(|| self.summary(catalog));
         let all_events = catalog.fill("page.all-events", &[("count", events.len().into())]);
 
-        let violations = self.steps.iter().flat_map(|account| account.step.violations());
-        let broken: Vec<String> = violations.map(|violation| describe::broken(violation, catalog)).collect();
+        let violations = self.steps.iter().flat_map(|description| description.step.violations());
+        let broken: Vec<String> =
+            violations.map(|violation| describe::violation(violation, catalog)).collect();
         context! { is_back => self.is_back, remarks => self.remarks, lines => self.lines, summary, broken, all_events, events }
     }
 
@@ -298,14 +300,14 @@ fn names_its_events(command: &ScriptCommand) -> bool {
     matches!(
         command,
         ScriptCommand::Event(_)
-            | ScriptCommand::Each(_)
+            | ScriptCommand::AtEachNode(_)
             | ScriptCommand::Message(..)
             | ScriptCommand::Messages(..)
     )
 }
 
 /// Runs a command and returns the number of its steps. Fails if the page would get too many events.
-fn play(session: &mut Session, command: ScriptCommand, events_left: &mut u64) -> Result<u64, Stop> {
+fn play(session: &mut Session, command: ScriptCommand, events_left: &mut u64) -> Result<u64, CommandError> {
     let mut count = 0;
     let listener = &mut |_: &Arc<Step>| count += 1;
     let is_finished = match session.start_multi_step(&command)? {

@@ -112,7 +112,7 @@ impl Sheet {
     /// before it, and otherwise begins a new row at the bottom.
     pub fn next_position(&self, moment: MomentId, history: &History) -> MapPosition {
         let last_row = self.map.last().map_or(0, |step| step.row);
-        let Some(parent_index) = self.map.iter().rposition(|step| history.leads_to(step.moment, moment))
+        let Some(parent_index) = self.map.iter().rposition(|step| history.is_ancestor(step.moment, moment))
         else {
             return MapPosition { moment, row: last_row + 1, column: 1, up: 0 };
         };

@@ -56,7 +56,7 @@ fn key_beside(exam: &Path) -> Option<PathBuf> {
 
 /// Fails if writing the key would lose the exam, the user's own work, or another key.
 fn check_key(key: &Path, arguments: &PracticeArguments) -> Result<(), Diagnostic> {
-    let refusal = |message| Err(Diagnostic::plain(message).with("file", key.display().to_string()));
+    let refusal = |message| Err(Diagnostic::from_key(message).with("file", key.display().to_string()));
     if arguments.output.as_deref().is_some_and(|exam| resolved(exam) == resolved(key)) {
         return refusal("practice.sheet.same-file");
     }

@@ -8,7 +8,7 @@
 //! are the table of the state that it starts from. The *key* is the part of the exam with the solutions. The values in
 //! `context!` have the names that `sheet.html` uses.
 
-use crate::account::{Account, AccountReader};
+use crate::account::{StepDescriber, StepDescription};
 use crate::cli::page::{languages_from, render};
 use crate::diagram::overview;
 use crate::i18n::{Language, MessageCatalog};
@@ -204,7 +204,7 @@ fn harmful_variant(question: &Question) -> Option<ExamQuestion> {
     for index in 0..case.answers().count() {
         // The same answer may have another index in the other case.
         if let Some((other_case, Consequence::Harm(example))) = case_with_harm(case, index)
-            && let Some(answer) = case.place_in(&other_case, index)
+            && let Some(answer) = case.answer_index_in(&other_case, index)
         {
             let question = Question::Node(other_case.into());
             return Some(ExamQuestion { question, harm: Some(Harm { answer, example }) });
@@ -236,7 +236,7 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
         criteria.map(|criterion| catalog.fill(criterion.key, &[("count", criterion.points.into())]));
     let marking = join(criteria, ", ");
 
-    let correct_index = question.right();
+    let correct_index = question.correct_index();
     let givens = question.givens();
     let state_after = match question.case() {
         Some(case) if harm.is_none() => Some(case.persistent_state_after(catalog)),
@@ -249,11 +249,11 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
         timeline => givens.timeline(TIMELINE_WIDTH),
         message => question.message_text().map(|message| catalog.format(&message)),
         facts => question.facts().iter().map(|fact| catalog.format(fact)).collect::<Vec<_>>(),
-        asks => catalog.format(&question.asks()),
+        asks => catalog.format(&question.question_text()),
         answer => answer_text(question, correct_index, catalog),
         after => state_after,
         why => question.why(catalog),
-        remember => catalog.format(&question.remember()),
+        remember => catalog.format(&question.takeaway()),
         points => catalog.fill("practice.sheet.points", &[("count", exam_question.points().into())]),
         marking => catalog.fill("practice.sheet.marking", &[("list", marking.into())]),
         wrong => harm.map(|harm| answer_text(question, harm.answer, catalog)),
@@ -289,20 +289,20 @@ fn color_class(givens: &Givens, row: usize, column: usize) -> Option<String> {
 fn render_run(example: &ExampleRun, catalog: &'static MessageCatalog) -> Value {
     let history = example.session.history();
     let start = history.cluster_at(example.begin).facts();
-    let mut reader = AccountReader::new(history);
+    let mut reader = StepDescriber::new(history);
 
     let mut steps = Vec::new();
     for id in history.path(history.cursor()).into_iter().filter(|id| *id > example.begin) {
-        let Some(account) = reader.read(id) else { continue };
+        let Some(description) = reader.read(id) else { continue };
 
         // Switching a bug on and off is only the means by which the simulator makes the mistake.
-        if !matches!(account.step.event, Event::Break(_) | Event::Mend(_)) {
-            steps.push(describe_step(&account, steps.len(), &start, catalog));
+        if !matches!(description.step.event, Event::InjectBug(_) | Event::FixBug(_)) {
+            steps.push(describe_step(&description, steps.len(), &start, catalog));
         }
     }
 
-    let harm_texts = example.says.iter();
-    let harm = describe::sentences(harm_texts.map(|text| catalog.format(text)));
+    let harm_texts = example.sentences.iter();
+    let harm = describe::join_sentences(harm_texts.map(|text| catalog.format(text)));
     context! { table => table(&start_of_run(&start), catalog), steps, harm }
 }
 
@@ -321,8 +321,13 @@ fn start_of_run(facts: &Facts) -> Givens {
 }
 
 /// Describes a step of a run that begins in the state `start`. The first step is the mistake.
-fn describe_step(account: &Account, index: usize, start: &Facts, catalog: &'static MessageCatalog) -> String {
-    let step = &account.step;
+fn describe_step(
+    description: &StepDescription,
+    index: usize,
+    start: &Facts,
+    catalog: &'static MessageCatalog,
+) -> String {
+    let step = &description.step;
 
     // The run does not show an earlier message being sent, so it lists the message's fields.
     let was_in_flight =
@@ -337,9 +342,9 @@ fn describe_step(account: &Account, index: usize, start: &Facts, catalog: &'stat
         if was_in_flight {
             sentences.push(catalog.get("practice.sheet.in-flight").into());
         }
-        sentences.extend(account.in_full(catalog).into_iter().map(|(text, _)| text));
+        sentences.extend(description.in_full(catalog).into_iter().map(|(text, _)| text));
     }
-    describe::sentences(sentences.into_iter())
+    describe::join_sentences(sentences.into_iter())
 }
 
 /// Removes the id of the step's message, which means nothing on paper.

@@ -12,7 +12,7 @@ use crate::lesson::groups;
 use crate::lesson::markup;
 use crate::lesson::{Lesson, Runner, course, library};
 use crate::model::Diagnostic;
-use crate::model::text::{distinct, plain};
+use crate::model::text::{distinct, escape_controls};
 use crate::progress::record::{LessonRecord, Progress, lesson_id};
 use crate::session::describe;
 use crate::session::incidents::incidents;
@@ -100,9 +100,9 @@ impl AssignedLesson {
         }
 
         let groups = groups::names();
-        let error = Diagnostic::word("class.unknown-lesson", name).with("names", groups.join(", "));
+        let error = Diagnostic::about_word("class.unknown-lesson", name).with("names", groups.join(", "));
         let known: Vec<&str> = groups.into_iter().chain(built_in_ids()).collect();
-        Err(error.nearest(name, known.into_iter().chain(records)))
+        Err(error.suggest_nearest(name, known.into_iter().chain(records)))
     }
 
     /// The lessons that at least one student has a record of, the built-in ones first.
@@ -160,7 +160,7 @@ impl AssignedLesson {
     /// The title, or the id of an unknown lesson.
     pub fn title(&self, catalog: &MessageCatalog) -> String {
         let title = self.lesson.as_ref().and_then(|lesson| lesson.title.get(catalog.language));
-        plain(title.map_or(self.id.as_str(), |title| title.written.get_ref().trim())).into_owned()
+        escape_controls(title.map_or(self.id.as_str(), |title| title.source.get_ref().trim())).into_owned()
     }
 }
 
@@ -236,7 +236,7 @@ impl<'a> Missed<'a> {
         let runner = Runner::new(lesson.clone(), catalog.language).ok()?;
         let index = lesson.task(self.task)?;
         let task = &lesson.tasks[index];
-        let played_task = runner.playthrough().scenes.get(index)?;
+        let played_task = runner.playthrough().played_tasks.get(index)?;
         let facts = &played_task.begin.facts;
 
         let question = one_line(&runner.fill(&task.text, facts));
@@ -250,5 +250,5 @@ impl<'a> Missed<'a> {
 fn one_line(blocks: &[markup::Block]) -> String {
     let paragraphs = markup::plain(blocks);
     let lines = paragraphs.iter().flat_map(|paragraph| paragraph.lines()).map(String::from);
-    plain(&describe::sentences(lines)).into_owned()
+    escape_controls(&describe::join_sentences(lines)).into_owned()
 }

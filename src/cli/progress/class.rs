@@ -7,7 +7,7 @@ use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::UiText;
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 use crate::progress::record::Progress;
 use crate::session::describe;
 use serde_json::{Value, json};
@@ -55,7 +55,7 @@ impl Report<'_> {
     /// Why a student's file could not be read.
     fn problem(&self, student: &Student) -> Option<String> {
         let error = student.progress.as_ref().err()?;
-        Some(plain(&describe::diagnostic(error, self.catalog)).into_owned())
+        Some(escape_controls(&describe::diagnostic(error, self.catalog)).into_owned())
     }
 
     /// The list of lessons, a row for each student, and the questions that were missed most.
@@ -75,7 +75,7 @@ impl Report<'_> {
         if self.lessons.is_empty() {
             return self.catalog.get("kept.nothing").into();
         }
-        let ids = join(self.lessons.iter().map(|lesson| plain(&lesson.id)), ", ");
+        let ids = join(self.lessons.iter().map(|lesson| escape_controls(&lesson.id)), ", ");
         self.catalog.fill("class.lessons", &[("count", self.lessons.len().into()), ("list", ids.into())])
     }
 
@@ -241,7 +241,11 @@ fn describe_missed(missed: &Missed<'_>, catalog: &MessageCatalog) -> String {
 
     // Of an unknown lesson, only the ids are known.
     let Some(texts) = missed.texts(catalog) else {
-        return format!("\n  {count}  {} {}\n", plain(&missed.lesson.id), plain(missed.task));
+        return format!(
+            "\n  {count}  {} {}\n",
+            escape_controls(&missed.lesson.id),
+            escape_controls(missed.task)
+        );
     };
 
     let mut heading = vec![count, missed.lesson.title(catalog)];

@@ -2,7 +2,7 @@
 //! spreadsheet or a terminal do anything.
 
 use crate::model::lookalike::fold_char;
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 
 /// Formats JSON, and also escapes the control characters that JSON allows but terminals act on.
 pub fn json_text(value: &serde_json::Value) -> String {
@@ -24,7 +24,7 @@ pub fn for_spreadsheets(table: String) -> String {
 /// A CSV field. Spreadsheets must not read any part of it as a formula.
 pub fn csv_field(text: &str) -> String {
     // Some spreadsheets split a row at `;`, even inside our quotes. So each part may become a cell of its own.
-    let text = join(plain(text).split(';').map(marked_as_text), ";");
+    let text = join(escape_controls(text).split(';').map(marked_as_text), ";");
 
     let needs_quotes = text.contains([',', ';', '"']);
     if needs_quotes { format!("\"{}\"", text.replace('"', "\"\"")) } else { text }

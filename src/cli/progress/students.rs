@@ -3,7 +3,7 @@
 use super::learner_name;
 use crate::cli::folders::paths_in;
 use crate::model::Diagnostic;
-use crate::model::text::plain;
+use crate::model::text::escape_controls;
 use crate::progress::record::Progress;
 use crate::progress::store::{FILE, read_progress_file};
 use std::path::{Path, PathBuf};
@@ -43,7 +43,7 @@ fn students_in(folder: &str) -> Result<Vec<Student>, Diagnostic> {
     let students: Vec<Student> =
         paths_in(Path::new(folder))?.iter().filter_map(|entry| student(entry)).collect();
     if students.iter().all(|student| student.progress.is_err()) {
-        return Err(Diagnostic::plain("class.no-students").with("file", folder.to_string()));
+        return Err(Diagnostic::from_key("class.no-students").with("file", folder.to_string()));
     }
     Ok(students)
 }
@@ -53,7 +53,7 @@ fn make_names_distinct(students: &mut [Student]) {
     let names: Vec<String> = students.iter().map(|student| student.name.clone()).collect();
     for student in students {
         if names.iter().filter(|name| **name == student.name).count() > 1 {
-            student.name = plain(&student.file).into_owned();
+            student.name = escape_controls(&student.file).into_owned();
         }
     }
 }
@@ -78,7 +78,7 @@ fn student(entry: &Path) -> Option<Student> {
 
 /// The student who has handed in this directory. The progress is that of the likeliest file in it.
 fn student_of_directory(folder: &Path) -> Student {
-    let name = plain(&folder.file_name().unwrap_or_default().to_string_lossy()).into_owned();
+    let name = escape_controls(&folder.file_name().unwrap_or_default().to_string_lossy()).into_owned();
     let mut candidates = Vec::new();
     collect_candidates(folder, MAX_DEPTH, &mut candidates);
 
@@ -95,7 +95,7 @@ fn student_of_directory(folder: &Path) -> Student {
         }
         None => {
             let file = folder.display().to_string();
-            let progress = Err(Diagnostic::plain("class.no-file").with("file", file.clone()));
+            let progress = Err(Diagnostic::from_key("class.no-file").with("file", file.clone()));
             Student { name, file, progress }
         }
     }
@@ -119,7 +119,7 @@ fn read(path: &Path) -> Result<Progress, Diagnostic> {
     if path.is_file() {
         read_progress_file(path)
     } else {
-        Err(Diagnostic::plain("kept.no-progress").with("file", path.display().to_string()))
+        Err(Diagnostic::from_key("kept.no-progress").with("file", path.display().to_string()))
     }
 }
 

@@ -2,7 +2,7 @@
 //! consequences of a wrong step.
 //!
 //! Both use the search of `synod what-if`, which plays random runs and checks *safety*, that no guarantee is violated,
-//! and *progress*, that the cluster recovers once its faults end. A `Finding` is a run that fails one of these checks.
+//! and *progress*, that the cluster recovers once its faults end. A `FailingRun` is a run that fails one of these checks.
 
 use super::grading::{Grader, TestFailure, start_server};
 use super::results::{LevelRow, Outcome, Results};
@@ -12,9 +12,9 @@ use crate::cli::what_if::Table;
 use crate::grader::cases::FailedCase;
 use crate::grader::cluster::{self, PartialServer};
 use crate::i18n::argument_text;
-use crate::model::Program;
+use crate::model::ExternalProgram;
 use crate::session::{Session, what_if};
-use crate::what_if::{self as engine, Budget, Finding, Report};
+use crate::what_if::{self as engine, Budget, FailingRun, WhatIfReport};
 use std::sync::Arc;
 
 /// The limit of steps in the search for the consequences of a mistake, for which the learner waits.
@@ -31,7 +31,7 @@ impl Grader<'_> {
     /// The last level: random runs of a cluster in which the program runs every node.
     pub fn test_cluster(
         &self,
-        program: &Arc<dyn Program>,
+        program: &Arc<dyn ExternalProgram>,
         results: &mut Results,
     ) -> Result<Option<TestFailure>, Failure> {
         let budget = Budget {
@@ -50,7 +50,7 @@ impl Grader<'_> {
             self.explain_run(finding, results)?;
             return Ok(Some(TestFailure::Cluster(finding.clone())));
         }
-        if let Some(error) = program.failure().or_else(|| report.error.clone()) {
+        if let Some(error) = program.first_error().or_else(|| report.error.clone()) {
             results.add_paragraph(&self.catalog.format(&error));
             if let Some(advice) = self.replay_advice(&report) {
                 results.add_paragraph(&advice);
@@ -66,18 +66,19 @@ impl Grader<'_> {
     }
 
     /// Runs a cluster of this program, with a progress line.
-    fn search(&self, program: Arc<dyn Program>, budget: Budget) -> Result<Report, Failure> {
+    fn search(&self, program: Arc<dyn ExternalProgram>, budget: Budget) -> Result<WhatIfReport, Failure> {
         let mut progress_line = ProgressLine::begin();
         let report = cluster::test(self.suite.protocol, program, budget, |report| {
             if progress_line.is_visible() {
-                progress_line.update(&self.catalog.fill("try.searching", &what_if::counts(&report.safety)));
+                progress_line
+                    .update(&self.catalog.fill("try.searching", &what_if::count_arguments(&report.safety)));
             }
             !external_server::is_cancelled()
         });
         Ok(report?)
     }
 
-    fn cluster_row(&self, report: &Report) -> LevelRow {
+    fn cluster_row(&self, report: &WhatIfReport) -> LevelRow {
         let failure = cluster::failure(report).map(|finding| &finding.failure);
         let outcome =
             if failure.is_none() && report.error.is_none() { Outcome::Passed } else { Outcome::Failed };
@@ -92,16 +93,16 @@ impl Grader<'_> {
     }
 
     /// Says how to repeat the request that ended a search with an error.
-    fn replay_advice(&self, report: &Report) -> Option<String> {
+    fn replay_advice(&self, report: &WhatIfReport) -> Option<String> {
         let request = argument_text(report.error.as_ref()?, "request")?;
         let command = external_server::replay_command(&request, &self.arguments.command);
         Some(self.catalog.fill("written.case", &[("case", command.into())]))
     }
 
     /// The verdicts on safety and on progress, each with its label.
-    fn verdicts(&self, report: &Report) -> [String; 2] {
-        let safety = what_if::safety(&report.safety, self.catalog);
-        let progress = what_if::progress(report, self.catalog);
+    fn verdicts(&self, report: &WhatIfReport) -> [String; 2] {
+        let safety = what_if::safety_verdict(&report.safety, self.catalog);
+        let progress = what_if::progress_verdict(report, self.catalog);
         [
             self.catalog.fill("try.safety", &[("verdict", safety.into())]),
             self.catalog.fill("try.progress", &[("verdict", progress.into())]),
@@ -109,8 +110,8 @@ impl Grader<'_> {
     }
 
     /// What goes wrong in a run, labeled as a matter of safety or of progress.
-    fn verdict(&self, finding: &Finding) -> String {
-        let text = what_if::failure(finding, self.catalog);
+    fn verdict(&self, finding: &FailingRun) -> String {
+        let text = what_if::describe_failure(finding, self.catalog);
         let key = match finding.failure {
             engine::Failure::WrongStep => return text,
             engine::Failure::Stuck { .. } => "try.progress",
@@ -120,7 +121,7 @@ impl Grader<'_> {
     }
 
     /// Draws a failing run, and explains its first wrong step, or else how it ends.
-    fn explain_run(&self, finding: &Finding, results: &mut Results) -> Result<(), Failure> {
+    fn explain_run(&self, finding: &FailingRun, results: &mut Results) -> Result<(), Failure> {
         results.add_paragraph(&self.verdict(finding));
         results.add_line("");
         let table = Table::of(finding, self.ascii, self.catalog)?;
@@ -148,7 +149,7 @@ impl Grader<'_> {
         match failure {
             TestFailure::Case { level, failed } => self.demonstrate_case(*level, failed),
             TestFailure::Cluster(finding) => Ok(Some(Demonstration {
-                session: Session::of_finding(finding)?,
+                session: Session::of_failing_run(finding)?,
                 caption: self.verdict(finding),
             })),
             TestFailure::Incomplete | TestFailure::NotStarted | TestFailure::Other => Ok(None),
@@ -170,13 +171,16 @@ impl Grader<'_> {
 
         if let Some(finding) = cluster::failure(&report) {
             let caption = self.catalog.fill("try.consequence", &[("verdict", self.verdict(finding).into())]);
-            return Ok(Some(Demonstration { session: Session::of_finding(finding)?, caption }));
+            return Ok(Some(Demonstration { session: Session::of_failing_run(finding)?, caption }));
         }
 
         // No run of a cluster has failed, so show only the wrong step.
         let server = start_server(&self.arguments.command);
         let session = self.cases[level][failed.index].replay(self.suite.protocol, failed, server)?;
         let key = if report.error.is_some() { "try.no-cluster" } else { "try.no-harm" };
-        Ok(Some(Demonstration { session, caption: self.catalog.fill(key, &what_if::counts(&report.safety)) }))
+        Ok(Some(Demonstration {
+            session,
+            caption: self.catalog.fill(key, &what_if::count_arguments(&report.safety)),
+        }))
     }
 }

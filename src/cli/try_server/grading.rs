@@ -14,12 +14,12 @@ use crate::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
 use crate::grader::explain;
 use crate::grader::levels::TestSuite;
 use crate::grader::runner::{self, LevelResult};
-use crate::grader::subject::Subject;
+use crate::grader::subject::ServerUnderTest;
 use crate::i18n::MessageCatalog;
 use crate::model::text::join;
-use crate::model::{ErrorKind, Program, ProgramError};
+use crate::model::{ErrorKind, ExternalProgram, ProgramError};
 use crate::sim::Step;
-use crate::what_if::Finding;
+use crate::what_if::FailingRun;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -38,7 +38,7 @@ pub enum TestFailure {
         failed: Box<FailedCase>,
     },
     /// A failing run of a whole cluster.
-    Cluster(Arc<Finding>),
+    Cluster(Arc<FailingRun>),
     /// No level has failed, but something was not checked, such as a level that the server leaves to synod.
     Incomplete,
     NotStarted,
@@ -82,7 +82,7 @@ impl Grader<'_> {
     fn test_levels(&mut self, results: &mut Results) -> Result<Option<TestFailure>, Failure> {
         let command = &self.arguments.command;
         let start = || start_server(command);
-        let mut subject = Subject::new(&start);
+        let mut subject = ServerUnderTest::new(&start);
         let mut unimplemented = Vec::new();
 
         for level in 0..self.suite.levels.len() {
@@ -93,7 +93,7 @@ impl Grader<'_> {
             if external_server::is_cancelled() {
                 return Ok(Some(TestFailure::Other));
             }
-            if let Some(error) = subject.program().failure()
+            if let Some(error) = subject.program().first_error()
                 && ErrorKind::of(&error) == ErrorKind::Program(ProgramError::NotStarted)
             {
                 self.give_up(&self.catalog.format(&error), results);
@@ -207,7 +207,7 @@ impl Grader<'_> {
         if has_printed
             && let Some(reason) = step.reasons.iter_mut().find(|reason| reason.program_error() == Some(exit))
         {
-            reason.says = "written.ended-see-output";
+            reason.text_name = "written.ended-see-output";
         }
         for text in explain::step(request, &step, &|name| self.spell_handlers(name), profile, self.catalog) {
             results.add_paragraph(&text);
@@ -225,6 +225,6 @@ impl Grader<'_> {
 }
 
 /// A connection to the server, which starts at the first request and is given up at its first failure.
-pub fn start_server(command: &str) -> Arc<dyn Program> {
+pub fn start_server(command: &str) -> Arc<dyn ExternalProgram> {
     Arc::new(ServerPrograms::fail_fast(command.trim()))
 }

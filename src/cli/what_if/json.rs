@@ -1,18 +1,18 @@
 //! The report of `synod what-if` as JSON.
 //!
-//! The search asks two questions, about safety and about progress, and each has a `Verdict`. A `Finding` is a run that
+//! The search asks two questions, about safety and about progress, and each has a `SearchResult`. A `FailingRun` is a run that
 //! fails. It is a *baseline* failure if the unchanged protocol has it too.
 
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::{Session, what_if};
-use crate::what_if::story::Story;
-use crate::what_if::{Failure, Finding, Report, Verdict};
+use crate::what_if::story::AnnotatedRun;
+use crate::what_if::{FailingRun, Failure, SearchResult, WhatIfReport};
 use serde_json::{Value, json};
 
 /// The whole report. The fields `script` and `baseline` repeat those of its most important failing run.
-pub fn of(report: &Report, setup: &Setup, catalog: &MessageCatalog) -> Result<Value, Diagnostic> {
+pub fn of(report: &WhatIfReport, setup: &Setup, catalog: &MessageCatalog) -> Result<Value, Diagnostic> {
     let main_run = match report.finding() {
         Some(finding) => run(finding, catalog)?,
         None => Value::Null,
@@ -42,19 +42,19 @@ pub fn of(report: &Report, setup: &Setup, catalog: &MessageCatalog) -> Result<Va
 }
 
 /// The run on which a verdict rests, if a failure was found.
-fn failing_run(verdict: &Verdict, catalog: &MessageCatalog) -> Result<Option<Value>, Diagnostic> {
+fn failing_run(verdict: &SearchResult, catalog: &MessageCatalog) -> Result<Option<Value>, Diagnostic> {
     verdict.finding.as_deref().map(|finding| run(finding, catalog)).transpose()
 }
 
 /// A failing run, with the script that replays it.
-fn run(finding: &Finding, catalog: &MessageCatalog) -> Result<Value, Diagnostic> {
+fn run(finding: &FailingRun, catalog: &MessageCatalog) -> Result<Value, Diagnostic> {
     let mut run = json!({
-        "text": what_if::failure(finding, catalog),
+        "text": what_if::describe_failure(finding, catalog),
         "baseline": finding.is_baseline,
         "nodes": finding.setup.config.nodes,
         "events": finding.events.len(),
-        "change_step": Story::of(finding)?.first_change,
-        "script": Session::of_finding(finding)?.script(),
+        "change_step": AnnotatedRun::of(finding)?.first_change,
+        "script": Session::of_failing_run(finding)?.script(),
     });
     if let Failure::Stuck { down, prefix, .. } = finding.failure {
         run["down"] = down.iter().map(NodeId::name).collect();

@@ -4,11 +4,11 @@
 //! an ordinary sequence diagram, except that the step in which the change first makes a difference is marked, and that a
 //! server's step is contrasted with what the unchanged node would do.
 //!
-//! The `Finding` is the failing run. Its `Story` has a *scene* for each step, with what a server did and how that
+//! The `FailingRun` is the failing run. Its `AnnotatedRun` has a *scene* for each step, with what a server did and how that
 //! differs from the unchanged node. A *span* is the range of steps that one row covers. A *helper invariant* is one
 //! that the proof of the unchanged protocol uses, so violating it need not do harm.
 
-use crate::account::{self, AccountReader};
+use crate::account::{self, StepDescriber};
 use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{Outline, Span};
 use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
@@ -18,8 +18,8 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width};
 use crate::model::{Event, NodeFacts, UiText};
 use crate::session::Session;
-use crate::what_if::story::{self, Scene, Story};
-use crate::what_if::{self as engine, Action, Finding, is_proof_invariant};
+use crate::what_if::story::{self, AnnotatedRun, AnnotatedStep};
+use crate::what_if::{self as engine, Action, FailingRun, is_proof_invariant};
 
 /// How many steps of a failed recovery are drawn, unless the change acts later.
 const RECOVERY_STEPS: u64 = 16;
@@ -36,9 +36,9 @@ pub struct Table {
 }
 
 impl Table {
-    pub fn of(finding: &Finding, ascii: bool, catalog: &'static MessageCatalog) -> Result<Table, Failure> {
-        let story = Story::of(finding)?;
-        let session = Session::of_finding(finding)?;
+    pub fn of(finding: &FailingRun, ascii: bool, catalog: &'static MessageCatalog) -> Result<Table, Failure> {
+        let story = AnnotatedRun::of(finding)?;
+        let session = Session::of_failing_run(finding)?;
         let total = finding.events.len() as u64;
         let shown = steps_to_draw(finding, &story);
 
@@ -60,7 +60,7 @@ impl Table {
 }
 
 /// How many steps of a run are drawn. A run that is stuck ends in a long, futile recovery, of which the start is enough.
-fn steps_to_draw(finding: &Finding, story: &Story) -> u64 {
+fn steps_to_draw(finding: &FailingRun, story: &AnnotatedRun) -> u64 {
     let total = finding.events.len() as u64;
     let engine::Failure::Stuck { prefix: steps_before_recovery, .. } = finding.failure else { return total };
 
@@ -71,15 +71,15 @@ fn steps_to_draw(finding: &Finding, story: &Story) -> u64 {
 
 /// Writes the rows of the diagram.
 struct Writer<'a> {
-    finding: &'a Finding,
-    story: &'a Story,
+    finding: &'a FailingRun,
+    story: &'a AnnotatedRun,
     history: &'a History,
     catalog: &'static MessageCatalog,
 }
 
 impl Writer<'_> {
     /// What happens in a step. Steps count from 1.
-    fn scene(&self, step: u64) -> &Scene {
+    fn scene(&self, step: u64) -> &AnnotatedStep {
         &self.story.scenes[step as usize - 1]
     }
 
@@ -128,7 +128,7 @@ impl Writer<'_> {
     }
 
     /// The result of a step, if the ordinary one would be wrong.
-    fn replacement_result(&self, scene: &Scene) -> Option<String> {
+    fn replacement_result(&self, scene: &AnnotatedStep) -> Option<String> {
         if let Some(actions) = &scene.actions {
             return Some(self.describe_server_step(scene, actions));
         }
@@ -138,16 +138,16 @@ impl Writer<'_> {
 
         // The ordinary result reports any violated guarantee of the unchanged protocol, but a changed protocol need
         // not keep them all. `with_marks` adds those that matter.
-        let moment = Timeline::of(self.history).id(scene.step.number)?;
-        let mut account = AccountReader::new(self.history).read(moment)?;
-        account.step.forget_violations();
+        let moment = Timeline::of(self.history).moment_id(scene.step.number)?;
+        let mut description = StepDescriber::new(self.history).read(moment)?;
+        description.step.clear_violations();
         let plain_catalog = self.catalog.language.with_detail(false).catalog();
         let voters = self.finding.setup.config.acceptors().len() as u8;
-        Some(result::of(&account, voters, account::Form::Brief, plain_catalog))
+        Some(result::of(&description, voters, account::Form::Brief, plain_catalog))
     }
 
     /// What a server did in a step, and then how the unchanged node differs.
-    fn describe_server_step(&self, scene: &Scene, actions: &[Action]) -> String {
+    fn describe_server_step(&self, scene: &AnnotatedStep, actions: &[Action]) -> String {
         let mentioned = actions_to_mention(scene, actions);
         let key = match scene.step.event {
             Event::Crash(_) if mentioned.is_empty() => "what-if.crashes",
@@ -165,7 +165,7 @@ impl Writer<'_> {
     }
 
     /// Adds a clause such as "the unchanged node would not grant the vote" to a text about the `mentioned` actions.
-    fn with_contrast(&self, text: String, scene: &Scene, mentioned: &[Action]) -> String {
+    fn with_contrast(&self, text: String, scene: &AnnotatedStep, mentioned: &[Action]) -> String {
         let only_server = &scene.difference.added;
         let only_unchanged = &scene.difference.omitted;
         let is_crash = matches!(scene.step.event, Event::Crash(_));
@@ -211,7 +211,7 @@ impl Writer<'_> {
 
     /// Marks a result if its step violates a helper invariant, is the first that the change affects, or ends the run
     /// with a violation.
-    fn with_marks(&self, mut text: String, scene: &Scene) -> String {
+    fn with_marks(&self, mut text: String, scene: &AnnotatedStep) -> String {
         let catalog = self.catalog;
         for violation in scene.step.violations() {
             if is_proof_invariant(violation.guarantee) {
@@ -234,7 +234,7 @@ impl Writer<'_> {
 }
 
 /// The most important actions of a step, and those that the unchanged node would not take. In a crash, all of them.
-fn actions_to_mention(scene: &Scene, actions: &[Action]) -> Vec<Action> {
+fn actions_to_mention(scene: &AnnotatedStep, actions: &[Action]) -> Vec<Action> {
     let mut mentioned = actions.to_vec();
     if !matches!(scene.step.event, Event::Crash(_)) {
         let heaviest = actions.iter().map(|action| action.weight).max();
@@ -253,7 +253,7 @@ enum VerbForm {
 /// A line for each node, with its role and what it has stored.
 fn final_state(nodes: &[NodeFacts], catalog: &MessageCatalog) -> Vec<String> {
     let roles: Vec<String> =
-        nodes.iter().map(|node| format!("{} {}", node.id, catalog.get(node.status.word))).collect();
+        nodes.iter().map(|node| format!("{} {}", node.id, catalog.get(node.status.role_key))).collect();
     let columns = roles.iter().map(|role| width(role)).max().unwrap_or(0) + 2;
 
     let lines = nodes.iter().zip(roles);

@@ -14,7 +14,7 @@ use crate::i18n::text_layout::{pad, wrap};
 use crate::model::UiText;
 use crate::model::text::join;
 use crate::session::what_if;
-use crate::what_if::{Finding, Report, Verdict};
+use crate::what_if::{FailingRun, SearchResult, WhatIfReport};
 
 /// The columns of a label such as "Safety", with the space after it.
 const LABEL_WIDTH: usize = 10;
@@ -30,7 +30,7 @@ enum Question {
 impl Question {
     const ALL: [Question; 2] = [Question::Safety, Question::Progress];
 
-    fn verdict(self, report: &Report) -> &Verdict {
+    fn verdict(self, report: &WhatIfReport) -> &SearchResult {
         match self {
             Question::Safety => &report.safety,
             Question::Progress => &report.progress,
@@ -39,20 +39,20 @@ impl Question {
 
     /// The failing run to show. If the user has changed the protocol, this ignores a failure that the unchanged
     /// protocol also has, because the change did not cause it.
-    fn new_failure(self, report: &Report) -> Option<&Finding> {
+    fn new_failure(self, report: &WhatIfReport) -> Option<&FailingRun> {
         let failure = self.verdict(report).finding.as_deref()?;
         let is_unrelated = report.has_change && failure.is_baseline;
         if is_unrelated { None } else { Some(failure) }
     }
 
-    fn has_new_failure(self, report: &Report) -> bool {
+    fn has_new_failure(self, report: &WhatIfReport) -> bool {
         self.new_failure(report).is_some()
     }
 
-    fn describe_verdict(self, report: &Report, catalog: &MessageCatalog) -> String {
+    fn describe_verdict(self, report: &WhatIfReport, catalog: &MessageCatalog) -> String {
         match self {
-            Question::Safety => what_if::safety(&report.safety, catalog),
-            Question::Progress => what_if::progress(report, catalog),
+            Question::Safety => what_if::safety_verdict(&report.safety, catalog),
+            Question::Progress => what_if::progress_verdict(report, catalog),
         }
     }
 
@@ -64,7 +64,7 @@ impl Question {
     }
 
     /// The catalog key of the sentence which says that no failure was found that needs the change.
-    fn no_new_failure_key(self, report: &Report) -> &'static str {
+    fn no_new_failure_key(self, report: &WhatIfReport) -> &'static str {
         match self {
             Question::Safety => "what-if.no-new-violation",
             Question::Progress if report.has_timer_bug => "what-if.ignores-clock",
@@ -92,25 +92,25 @@ impl<'a> Printer<'a> {
     }
 
     /// An unanswered question whose failure is final. A verdict without a failure waits, so that failures come first.
-    fn next_final_failure(&self, report: &Report) -> Option<Question> {
+    fn next_final_failure(&self, report: &WhatIfReport) -> Option<Question> {
         let mut questions = self.unanswered.iter().copied();
         questions.find(|question| question.verdict(report).is_final && question.has_new_failure(report))
     }
 
     /// Whether [`Self::print_final_failures`] would print anything.
-    pub fn has_final_failure(&self, report: &Report) -> bool {
+    pub fn has_final_failure(&self, report: &WhatIfReport) -> bool {
         self.next_final_failure(report).is_some()
     }
 
     /// Prints the failures that are final while the search continues.
-    pub fn print_final_failures(&mut self, report: &Report) -> Result<(), Failure> {
+    pub fn print_final_failures(&mut self, report: &WhatIfReport) -> Result<(), Failure> {
         while let Some(question) = self.next_final_failure(report) {
             self.print_verdict(question, report)?;
         }
         Ok(())
     }
 
-    fn print_verdict(&mut self, question: Question, report: &Report) -> Result<(), Failure> {
+    fn print_verdict(&mut self, question: Question, report: &WhatIfReport) -> Result<(), Failure> {
         let verdict = question.verdict(report);
         let label = question.label_key();
         let description = question.describe_verdict(report, self.catalog);
@@ -120,7 +120,8 @@ impl<'a> Printer<'a> {
             self.print_run(failure)?;
         } else if verdict.finding.is_some() {
             // The unchanged protocol has this failure too, so it is only mentioned below the answer.
-            let answer = self.catalog.fill(question.no_new_failure_key(report), &what_if::counts(verdict));
+            let answer =
+                self.catalog.fill(question.no_new_failure_key(report), &what_if::count_arguments(verdict));
             self.print_labeled(label, &answer);
             self.print_indented(&description);
         } else {
@@ -134,7 +135,7 @@ impl<'a> Printer<'a> {
 
     /// Prints the remaining verdicts as far as they are known, and what was not tried. After an error, only failures
     /// are printed.
-    pub fn finish(mut self, report: &Report) -> Result<(), Failure> {
+    pub fn finish(mut self, report: &WhatIfReport) -> Result<(), Failure> {
         let (failures, others): (Vec<Question>, Vec<Question>) =
             self.unanswered.iter().partition(|question| question.has_new_failure(report));
         for question in failures {
@@ -157,7 +158,7 @@ impl<'a> Printer<'a> {
     }
 
     /// Prints what the verdicts leave out: harmless violations, an early stop, and what was not tried.
-    fn print_notes(&mut self, report: &Report) {
+    fn print_notes(&mut self, report: &WhatIfReport) {
         let catalog = self.catalog;
         if !Question::Safety.has_new_failure(report) {
             for note in &report.notes {
@@ -169,7 +170,7 @@ impl<'a> Printer<'a> {
         }
 
         if !report.is_finished() {
-            self.print_note(&catalog.fill("what-if.stopped", &what_if::counts(&report.safety)));
+            self.print_note(&catalog.fill("what-if.stopped", &what_if::count_arguments(&report.safety)));
         }
 
         let mut untried: Vec<String> = report.untried.iter().map(|text| catalog.format(text)).collect();
@@ -218,11 +219,11 @@ impl<'a> Printer<'a> {
     }
 
     /// Prints the cluster of a failing run, its diagram and its final state.
-    fn print_run(&mut self, finding: &Finding) -> Result<(), Failure> {
+    fn print_run(&mut self, finding: &FailingRun) -> Result<(), Failure> {
         let catalog = self.catalog;
         let table = Table::of(finding, self.ascii, catalog)?;
         self.print_indented(
-            &catalog.fill("what-if.cluster", &[("line", finding.setup.versioned_line().into())]),
+            &catalog.fill("what-if.cluster", &[("line", finding.setup.versioned_cluster_command().into())]),
         );
         self.out.line("");
 

@@ -6,7 +6,7 @@
 use crate::conformance::{NO_ROUND, NO_SERIAL, NO_TRANSFER, RecordedState};
 use crate::model::{Diagnostic, Entry, Log, NodeId, PerNode};
 use crate::protocol::Input;
-use crate::protocol::external::{AnswerFields, Stimulus, handles_restart, is_blank};
+use crate::protocol::external::{AnswerFields, Stimulus, handles_restart, is_zero_value};
 use crate::protocol::raft::message::{AppendEntries, AppendEntriesReply, Message, RequestVote};
 use crate::protocol::raft::{ELECTION, Raft, Role};
 use serde_json::{Map, Value, json};
@@ -120,7 +120,7 @@ fn has_hints(message: &Value) -> bool {
             "match_index" => message["success"] == true,
             _ => false,
         };
-        if !is_standard && !is_blank(value) {
+        if !is_standard && !is_zero_value(value) {
             return true;
         }
     }
@@ -132,7 +132,7 @@ fn read_state(state: &AnswerFields<'_>, me: NodeId) -> Result<RecordedState, Dia
     // The name of a role may have a prefix, as in `StateLeader`.
     let name = state.text("role")?.unwrap_or_default().to_lowercase();
     let mut roles = [Role::Follower, Role::Candidate, Role::Leader].into_iter();
-    let role = roles.find(|role| name.ends_with(role.name())).ok_or_else(|| state.wrong("role"))?;
+    let role = roles.find(|role| name.ends_with(role.name())).ok_or_else(|| state.invalid_field("role"))?;
 
     let vote = match state.text("voted_for")?.as_deref() {
         None | Some("" | "-1") => None,
@@ -161,8 +161,8 @@ fn read_peer_indexes(
 ) -> Result<Box<PerNode>, Diagnostic> {
     let mut indexes = Box::<PerNode>::default();
     for (node, index) in raw_field(state, name).as_object().into_iter().flatten() {
-        let node: NodeId = node.parse().map_err(|_| state.wrong(name))?;
-        let index = index.as_u64().ok_or_else(|| state.wrong(name))?;
+        let node: NodeId = node.parse().map_err(|_| state.invalid_field(name))?;
+        let index = index.as_u64().ok_or_else(|| state.invalid_field(name))?;
         if node != me {
             indexes.set(node, index);
         }
@@ -174,11 +174,11 @@ fn read_peer_indexes(
 fn with_entries(mut log: Log, fields: &AnswerFields<'_>, name: &'static str) -> Result<Log, Diagnostic> {
     let list = raw_field(fields, name);
     if !list.is_array() && !list.is_null() {
-        return Err(fields.wrong(name));
+        return Err(fields.invalid_field(name));
     }
     for entry in list.as_array().into_iter().flatten() {
         if !entry.is_object() {
-            return Err(fields.wrong(name));
+            return Err(fields.invalid_field(name));
         }
 
         let entry = AnswerFields(entry);
@@ -186,13 +186,13 @@ fn with_entries(mut log: Log, fields: &AnswerFields<'_>, name: &'static str) -> 
         if let Some(index) = raw_field(&entry, "index").as_u64()
             && index != expected_index
         {
-            let error = Diagnostic::plain("written.entry-index").with("name", String::from(name));
+            let error = Diagnostic::from_key("written.entry-index").with("name", String::from(name));
             return Err(error.with("actual", index).with("expected", expected_index));
         }
 
         // Some languages cannot tell a missing string from an empty one.
         let command = entry.text("command")?.filter(|command| !command.is_empty()).map(Into::into);
-        log.push(Entry { term: entry.number("term")?, command, serial: NO_SERIAL });
+        log.push(Entry { term: entry.number("term")?, command, request_number: NO_SERIAL });
     }
     Ok(log)
 }
@@ -201,20 +201,20 @@ fn with_entries(mut log: Log, fields: &AnswerFields<'_>, name: &'static str) -> 
 fn read_message(fields: &AnswerFields<'_>, log: &Log) -> Result<(NodeId, Message), Diagnostic> {
     let term = fields.number("term")?;
     let message = match fields.text("type")?.unwrap_or_default().as_str() {
-        "request_vote" => Message::Vote(RequestVote {
+        "request_vote" => Message::RequestVote(RequestVote {
             term,
             last_log_index: fields.number("last_log_index")?,
             last_log_term: read_log_term(fields, "last_log_term")?,
-            called: NO_TRANSFER,
+            is_transfer: NO_TRANSFER,
         }),
         "request_vote_response" => Message::VoteReply(term, fields.flag("vote_granted")?),
-        "append_entries" => Message::Append(read_append_entries(fields, term, log)?),
+        "append_entries" => Message::AppendEntries(read_append_entries(fields, term, log)?),
         "append_entries_response" => {
             let success = fields.flag("success")?;
             let match_index = if success { fields.number("match_index")? } else { 0 };
             Message::AppendReply(AppendEntriesReply { term, success, match_index, round: NO_ROUND })
         }
-        other => return Err(Diagnostic::unknown("written.type", other, MESSAGE_TYPES)),
+        other => return Err(Diagnostic::unknown_word("written.type", other, MESSAGE_TYPES)),
     };
     Ok((fields.node("to")?, message))
 }
@@ -226,7 +226,7 @@ fn read_append_entries(
 ) -> Result<AppendEntries, Diagnostic> {
     let prev_log_index = fields.number("prev_log_index")?;
     if prev_log_index > leader_log.last_index() {
-        let error = Diagnostic::plain("written.beyond-log").with("actual", prev_log_index);
+        let error = Diagnostic::from_key("written.beyond-log").with("actual", prev_log_index);
         return Err(error.with("last", leader_log.last_index()));
     }
 

@@ -177,12 +177,12 @@ fn with_entries(mut log: Log, entries: &[LogEntry<'_>], similar: &Log) -> Option
         let term = entry.term.value;
         let command = entry.command.filter(|command| !command.is_empty());
         is_still_prefix &= similar.entry(index).is_some_and(|other| {
-            other.term == term && other.command.as_deref() == command && other.serial == NO_SERIAL
+            other.term == term && other.command.as_deref() == command && other.request_number == NO_SERIAL
         });
         if is_still_prefix {
             log = similar.up_to(index);
         } else {
-            log.push(Entry { term, command: command.map(Into::into), serial: NO_SERIAL });
+            log.push(Entry { term, command: command.map(Into::into), request_number: NO_SERIAL });
         }
     }
     Some(log)
@@ -191,9 +191,9 @@ fn with_entries(mut log: Log, entries: &[LogEntry<'_>], similar: &Log) -> Option
 /// Converts a message, and returns it with its receiver. `log` is the log of its sender.
 fn read_message(mut sent: SentMessage<'_>, log: &Log, nodes: NodeSet) -> Option<(NodeId, Message)> {
     let message = match sent.r#type {
-        "request_vote" => Message::Vote(sent.take_request_vote()?),
+        "request_vote" => Message::RequestVote(sent.take_request_vote()?),
         "request_vote_response" => Message::VoteReply(sent.term.value, sent.vote_granted.take()?),
-        "append_entries" => Message::Append(sent.take_append_entries(log)?),
+        "append_entries" => Message::AppendEntries(sent.take_append_entries(log)?),
         "append_entries_response" => Message::AppendReply(sent.take_append_reply()?),
         _ => return None,
     };
@@ -214,7 +214,7 @@ impl SentMessage<'_> {
             term: self.term.value,
             last_log_index: self.last_log_index.take()?.value,
             last_log_term: self.last_log_term.take()?.value,
-            called: NO_TRANSFER,
+            is_transfer: NO_TRANSFER,
         })
     }
 

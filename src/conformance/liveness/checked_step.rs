@@ -1,6 +1,6 @@
 //! What the liveness checks are told about each step of a replay.
 
-use crate::conformance::Recorded;
+use crate::conformance::TraceStep;
 use crate::model::{NodeFacts, NodeId, Rule, SafetyHistory};
 use crate::protocol::Effect;
 use crate::protocol::raft::message::Message;
@@ -10,7 +10,7 @@ use crate::protocol::raft::{Out, Raft};
 pub(crate) struct CheckedStep<'a> {
     /// Counted from 1.
     pub number: u64,
-    pub recorded: &'a Recorded,
+    pub recorded: &'a TraceStep,
     /// The delivered message, with its sender.
     pub received: Option<(NodeId, &'a Message)>,
     /// The effects of the step, whose reasons name the rules that apply.
@@ -32,8 +32,8 @@ impl CheckedStep<'_> {
 
     /// Whether synod's own Raft has followed this rule in the step.
     pub(super) fn applies(&self, rule: &Rule) -> bool {
-        self.out.all.iter().any(|effect| match effect {
-            Effect::Because(reason) => std::ptr::eq(reason.rule, rule) && reason.broken.is_none(),
+        self.out.list.iter().any(|effect| match effect {
+            Effect::Because(reason) => std::ptr::eq(reason.rule, rule) && reason.bug.is_none(),
             _ => false,
         })
     }

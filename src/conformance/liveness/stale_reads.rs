@@ -3,7 +3,7 @@
 use super::checked_step::CheckedStep;
 use super::finding::Finding;
 use crate::conformance::Fields;
-use crate::protocol::raft::{rules, terms};
+use crate::protocol::raft::{raft_record, rules};
 use std::collections::BTreeMap;
 
 /// Watches each read from its request to its answer.
@@ -18,7 +18,7 @@ impl ReadMonitor {
     pub fn observe(&mut self, step: &CheckedStep<'_>, findings: &mut Vec<Finding>) {
         let Some(reads) = &step.recorded.reads else { return };
         if let Some(read) = &reads.requested {
-            let committed = terms(step.history).committed.last_index();
+            let committed = raft_record(step.history).longest_applied.last_index();
             self.committed_at_request.insert(read.clone(), committed);
         }
 

@@ -11,7 +11,7 @@
 use super::{Hypothesis, MissingLines, term_before};
 use crate::conformance::compare::Case;
 use crate::conformance::{
-    Fields, LogExtent, NO_SERIAL, Recorded, RecordedState, is_crash_or_restart, is_election_timeout,
+    Fields, LogExtent, NO_SERIAL, RecordedState, TraceStep, is_crash_or_restart, is_election_timeout,
 };
 use crate::model::{Entry, Event, Log, NodeId};
 use crate::protocol::raft::message::Message;
@@ -61,12 +61,12 @@ impl MissingLines<'_, '_> {
     }
 
     /// The node's next step whose line has a state, whichever fields that contains.
-    fn next_line_with_state(&self) -> Option<(&Recorded, RecordedState)> {
+    fn next_line_with_state(&self) -> Option<(&TraceStep, RecordedState)> {
         self.next_line_with(Fields::empty())
     }
 
     /// The fields that the trace records in general, but that this line takes over from earlier ones.
-    fn open_fields(&self, step: &Recorded) -> Fields {
+    fn open_fields(&self, step: &TraceStep) -> Fields {
         step.inherited_fields() - self.case.recording.never_recorded
     }
 
@@ -142,8 +142,8 @@ impl MissingLines<'_, '_> {
         let mut states = vec![candidate, follower.clone(), follower_with_next_log];
 
         // A repeated RequestVote changes nothing if the vote was already granted.
-        if let Some(Message::Vote(_)) = self.case.received
-            && let Some(requester) = self.case.out.from
+        if let Some(Message::RequestVote(_)) = self.case.received
+            && let Some(requester) = self.case.out.sender
         {
             states.push(RecordedState { vote: Some(requester), ..follower });
         }
@@ -154,7 +154,7 @@ impl MissingLines<'_, '_> {
     fn state_from_appends(&self) -> Option<RecordedState> {
         let mut leader_state = None;
         for (_, message) in &self.case.step.sent {
-            let Message::Append(append) = message else { continue };
+            let Message::AppendEntries(append) = message else { continue };
             let state = leader_state.get_or_insert_with(|| RecordedState {
                 role: Role::Leader,
                 term: append.term,
@@ -186,7 +186,7 @@ impl MissingLines<'_, '_> {
         }
 
         // With PreVote, a timeout does not change the term.
-        if !is_election_timeout(event) || self.case.out.world.config.is(&PREVOTE, "on") {
+        if !is_election_timeout(event) || self.case.out.world.config.option_is(&PREVOTE, "on") {
             return vec![state];
         }
 
@@ -304,13 +304,13 @@ impl MissingLines<'_, '_> {
         let mut lengths = vec![WHOLE_LOG, state.commit, state.log.last_index()];
         for message in self.messages() {
             match message {
-                Message::Vote(request) => lengths.push(request.last_log_index),
+                Message::RequestVote(request) => lengths.push(request.last_log_index),
                 Message::AppendReply(reply) => lengths.push(reply.match_index),
-                Message::Append(append) => {
+                Message::AppendEntries(append) => {
                     lengths.extend([append.prev_log_index(), append.prev_log_index().saturating_sub(1)]);
                     logs.push(append.entries.log().clone());
                 }
-                Message::Install(install) => logs.push(install.snapshot.log.clone()),
+                Message::InstallSnapshot(install) => logs.push(install.snapshot.log.clone()),
                 _ => {}
             }
         }
@@ -335,7 +335,7 @@ impl MissingLines<'_, '_> {
         let last_index = state.log.last_index();
         logs.retain(|log| log.last_index() == last_index);
 
-        let common_prefix_len = state.log.common(&before.disk.log);
+        let common_prefix_len = state.log.common_prefix_len(&before.disk.log);
         let adds_entry = common_prefix_len < last_index;
         if adds_entry {
             logs.retain(|log| log.last_term() == state.log.last_term());
@@ -350,7 +350,7 @@ impl MissingLines<'_, '_> {
         // Try the lengths that decide how a RequestVote is answered, and that of one more entry.
         let mut lengths = Vec::new();
         for message in self.messages() {
-            if let Message::Vote(request) = message {
+            if let Message::RequestVote(request) = message {
                 lengths.extend([request.last_log_index, request.last_log_index + 1]);
             }
         }
@@ -377,9 +377,9 @@ impl MissingLines<'_, '_> {
 
         for message in self.messages() {
             match message {
-                Message::Append(append) => commits.push(append.leader_commit),
+                Message::AppendEntries(append) => commits.push(append.leader_commit),
                 Message::AppendReply(reply) => commits.push(reply.match_index),
-                Message::Install(install) => commits.push(install.snapshot.log.last_index()),
+                Message::InstallSnapshot(install) => commits.push(install.snapshot.log.last_index()),
                 _ => {}
             }
         }
@@ -391,7 +391,7 @@ impl MissingLines<'_, '_> {
 fn padded(log: &Log, length: u64, term: u64) -> Log {
     let mut longer = log.clone();
     for _ in log.last_index()..length {
-        longer.push(Entry { term, command: None, serial: NO_SERIAL });
+        longer.push(Entry { term, command: None, request_number: NO_SERIAL });
     }
     longer
 }

@@ -14,11 +14,11 @@
 use super::{MAX_STEPS, MissingLines};
 use crate::conformance::compare::Case;
 use crate::conformance::evidence::Vote;
-use crate::conformance::{Recorded, RecordedState};
-use crate::model::safety::key as term_and_node;
+use crate::conformance::{RecordedState, TraceStep};
+use crate::model::safety::epoch_node_key as term_and_node;
 use crate::model::{Log, MessageId, NodeId};
 use crate::protocol::raft::message::Message;
-use crate::protocol::raft::{Role, Terms, terms};
+use crate::protocol::raft::{RaftRecord, Role, raft_record};
 
 impl MissingLines<'_, '_> {
     /// Whether the node could have reached this state since its last line.
@@ -36,8 +36,8 @@ impl MissingLines<'_, '_> {
     }
 
     /// The votes, leaders and committed entries of all terms up to this step.
-    fn history(&self) -> &Terms {
-        terms(self.past.safety())
+    fn history(&self) -> &RaftRecord {
+        raft_record(self.past.safety())
     }
 
     fn stayed_leader(&self, assumed: &RecordedState) -> bool {
@@ -81,11 +81,11 @@ impl MissingLines<'_, '_> {
         let is_log_known = before.disk.log == assumed.log;
 
         // If the step receives the candidate's request, that request shows its log.
-        if let Some(Message::Vote(request)) = self.case.received
-            && self.case.out.from == Some(candidate)
+        if let Some(Message::RequestVote(request)) = self.case.received
+            && self.case.out.sender == Some(candidate)
             && request.term == assumed.term
         {
-            return !is_log_known || !before.is_ahead_of(request);
+            return !is_log_known || !before.has_newer_log_than(request);
         }
 
         if self.is_unknown(candidate, assumed.term) {
@@ -94,7 +94,10 @@ impl MissingLines<'_, '_> {
 
         let candidate_node = self.node(candidate);
         let is_campaigning = candidate_node.term() == assumed.term && candidate_node.role != Role::Follower;
-        if is_campaigning && is_log_known && before.is_ahead_of(&candidate_node.vote_request(assumed.term)) {
+        if is_campaigning
+            && is_log_known
+            && before.has_newer_log_than(&candidate_node.vote_request(assumed.term))
+        {
             return false;
         }
         self.may_have_campaigned(candidate, assumed.term)
@@ -103,7 +106,7 @@ impl MissingLines<'_, '_> {
     /// Whether a peer may have stood for election in this term.
     fn may_have_campaigned(&self, peer: NodeId, term: u64) -> bool {
         let Case { received, out, .. } = *self.case;
-        if out.from == Some(peer) && received.is_some_and(|message| message.term() == term) {
+        if out.sender == Some(peer) && received.is_some_and(|message| message.term() == term) {
             return true;
         }
 
@@ -134,7 +137,7 @@ impl MissingLines<'_, '_> {
     fn may_have_vote_of(&self, voter: NodeId, term: u64) -> bool {
         let Case { before, received, out, recording, number, .. } = *self.case;
         let had_vote = before.term() == term && before.votes_granted.contains(voter);
-        let receives_vote = out.from == Some(voter)
+        let receives_vote = out.sender == Some(voter)
             && matches!(received, Some(Message::VoteReply(reply_term, true)) if *reply_term == term);
         if had_vote || receives_vote {
             return true;
@@ -181,7 +184,7 @@ impl MissingLines<'_, '_> {
         let old_last_index = before.disk.log.last_index();
         let log = &assumed.log;
         let last_index = log.last_index();
-        let last_common = before.disk.log.common(log);
+        let last_common = before.disk.log.common_prefix_len(log);
 
         if self.stayed_leader(assumed) {
             let mut new_indexes = last_common + 1..=last_index;
@@ -213,7 +216,7 @@ impl MissingLines<'_, '_> {
     /// another entry at the index, and the index must not lie beyond the entries of the current message.
     fn may_have_deleted(&self, index: u64, term: u64) -> bool {
         let Case { before, received, .. } = *self.case;
-        if matches!(received, Some(Message::Append(append)) if append.entries.last_index() < index) {
+        if matches!(received, Some(Message::AppendEntries(append)) if append.entries.last_index() < index) {
             return false;
         }
 
@@ -237,11 +240,11 @@ impl MissingLines<'_, '_> {
             last_foreign -= 1;
         }
         let term = assumed.log.term_at(last_foreign).unwrap_or(0);
-        let has_entries = |log: &Log| log.common(&assumed.log) >= last_foreign;
+        let has_entries = |log: &Log| log.common_prefix_len(&assumed.log) >= last_foreign;
 
         let receives_entries = match self.case.received {
-            Some(Message::Append(append)) => has_entries(append.entries.log()),
-            Some(Message::Install(install)) => has_entries(&install.snapshot.log),
+            Some(Message::AppendEntries(append)) => has_entries(append.entries.log()),
+            Some(Message::InstallSnapshot(install)) => has_entries(&install.snapshot.log),
             _ => false,
         };
         receives_entries
@@ -273,12 +276,12 @@ impl MissingLines<'_, '_> {
             return false;
         }
         // Any node may have learned of an entry that is known to be committed.
-        if self.history().committed.common(log) >= commit {
+        if self.history().longest_applied.common_prefix_len(log) >= commit {
             return true;
         }
 
         // Otherwise, a leader needs a majority with the entry, and a follower needs a peer that has committed it.
-        let holds_entry = |state: &RecordedState| state.log.common(log) >= commit;
+        let holds_entry = |state: &RecordedState| state.log.common_prefix_len(log) >= commit;
         if role == Role::Leader {
             let holders = self.peers().filter(|peer| self.may_have_had(*peer, term, holds_entry)).count();
             if 1 + holders >= before.quorum(&out.world) {
@@ -302,7 +305,7 @@ impl MissingLines<'_, '_> {
 
         // If restarts are never recorded, the step must look like the first one of a restarted node.
         match received {
-            Some(Message::Append(append)) => append.leader_commit >= before.commit_index,
+            Some(Message::AppendEntries(append)) => append.leader_commit >= before.commit_index,
             _ => assumed.commit <= step.snapshot,
         }
     }
@@ -327,7 +330,7 @@ impl MissingLines<'_, '_> {
         if match_index > old_match_index {
             // A peer that is now in a later term may have had the entries, and lost them again.
             let may_have_acknowledged = self.may_have_had(peer, assumed.term, |state| {
-                state.log.common(&assumed.log) >= match_index || state.term > assumed.term
+                state.log.common_prefix_len(&assumed.log) >= match_index || state.term > assumed.term
             });
             if !may_have_acknowledged {
                 return false;
@@ -364,7 +367,7 @@ impl MissingLines<'_, '_> {
     }
 
     /// The steps before this one, and those from this one on, each limited to [`MAX_STEPS`].
-    fn nearby_steps(&self) -> (&[Recorded], &[Recorded]) {
+    fn nearby_steps(&self) -> (&[TraceStep], &[TraceStep]) {
         let (earlier, later) = self.case.recording.steps.split_at(self.case.number - 1);
         (&earlier[earlier.len().saturating_sub(MAX_STEPS)..], &later[..later.len().min(MAX_STEPS)])
     }
@@ -397,7 +400,7 @@ impl MissingLines<'_, '_> {
         let match_index = assumed.match_index()?;
         let risen = self.peers().filter(|peer| match_index.get(*peer) > before.match_index.get(*peer));
         // The step's own message may be what raises the index of its sender, so any other peer comes first.
-        risen.min_by_key(|peer| out.from == Some(*peer))
+        risen.min_by_key(|peer| out.sender == Some(*peer))
     }
 
     /// Whether a message would raise the match index of the `acknowledging_peer`, or without one the commit index.
@@ -412,16 +415,16 @@ impl MissingLines<'_, '_> {
                 reply.success && reply.match_index > self.case.before.match_index.get(peer)
             }
             (Message::AppendReply(_), None) => assumed.role == Role::Leader,
-            (Message::Append(append), None) => {
+            (Message::AppendEntries(append), None) => {
                 append.leader_commit.min(append.entries.last_index()) >= assumed.commit
             }
-            (Message::Install(install), None) => install.snapshot.log.last_index() >= assumed.commit,
+            (Message::InstallSnapshot(install), None) => install.snapshot.log.last_index() >= assumed.commit,
             _ => false,
         }
     }
 }
 
 /// Whether one of the steps is a step of the `sender` that sends this message to this receiver.
-fn was_sent_in(steps: &[Recorded], sender: Option<NodeId>, sent: &(NodeId, Message)) -> bool {
+fn was_sent_in(steps: &[TraceStep], sender: Option<NodeId>, sent: &(NodeId, Message)) -> bool {
     steps.iter().rev().any(|step| step.node == sender && step.sent.contains(sent))
 }

@@ -62,7 +62,7 @@ impl TraceReader {
         let name = &self.recording.names[id.index()];
         let later_steps = &mut self.recording.steps[restart_index..];
         for step in later_steps.iter_mut().filter(|step| step.node == Some(id)) {
-            step.event = Event::Turn(id);
+            step.event = Event::SpontaneousStep(id);
             step.is_from_killed_process = true;
             step.state = None;
             if step.location().has_line() {

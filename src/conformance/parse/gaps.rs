@@ -64,7 +64,7 @@ impl FieldGap {
     pub(crate) fn describe(&self, key: &'static str) -> Diagnostic {
         let mut names = TraceMessage::NAMES.to_vec();
         names.retain(|name| self.unknown & bit(TraceMessage::NAMES, name) != 0);
-        Diagnostic::word(key, &names.join(", ")).with("part", String::from(self.message_type()))
+        Diagnostic::about_word(key, &names.join(", ")).with("part", String::from(self.message_type()))
     }
 }
 
@@ -156,5 +156,5 @@ pub(super) fn check_entry_fields(
     } else {
         return Ok(());
     };
-    Err(Diagnostic::word("error.record-missing", missing).with("part", String::from(message_type)))
+    Err(Diagnostic::about_word("error.record-missing", missing).with("part", String::from(message_type)))
 }

@@ -37,11 +37,11 @@ impl Placeholders {
         let count = last.saturating_sub(log.last_index());
         if self.used + count > BASE_ALLOWANCE + self.allowance {
             self.is_exhausted = true;
-            return Err(Diagnostic::plain("error.record-far"));
+            return Err(Diagnostic::from_key("error.record-far"));
         }
         self.used += count;
         for _ in 0..count {
-            log.push(Entry { term, command: None, serial: NO_SERIAL });
+            log.push(Entry { term, command: None, request_number: NO_SERIAL });
         }
         Ok(())
     }
@@ -84,7 +84,7 @@ impl IndexMap {
     pub fn describe(&self, key: &'static str) -> Option<Diagnostic> {
         let range = self.ranges.first()?;
         let shown = range.renumbered + MARGIN + self.shift as u64;
-        Some(Diagnostic::plain(key).with("index", range.first + MARGIN).with("shown", shown))
+        Some(Diagnostic::from_key(key).with("index", range.first + MARGIN).with("shown", shown))
     }
 }
 

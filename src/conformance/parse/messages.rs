@@ -30,10 +30,10 @@ impl TraceReader {
         gaps::check_entry_fields(raw, message_type)?;
 
         let message = match message_type {
-            "request_vote" => Message::Vote(self.read_request_vote(raw)),
+            "request_vote" => Message::RequestVote(self.read_request_vote(raw)),
             "request_vote_response" => Message::VoteReply(raw.term.or_zero(), raw.vote_granted.is_set()),
-            "append_entries" => Message::Append(self.read_append_entries(raw, route)?),
-            "install_snapshot" => Message::Install(self.read_install_snapshot(raw, route)?),
+            "append_entries" => Message::AppendEntries(self.read_append_entries(raw, route)?),
+            "install_snapshot" => Message::InstallSnapshot(self.read_install_snapshot(raw, route)?),
             reply_type => Message::AppendReply(self.read_append_reply(raw, reply_type, route)),
         };
         Ok(Some(message))
@@ -44,7 +44,7 @@ impl TraceReader {
             term: raw.term.or_zero(),
             last_log_index: self.read_last_index(raw.last_log_index).unwrap_or(0),
             last_log_term: raw.last_log_term.or_zero(),
-            called: NO_TRANSFER,
+            is_transfer: NO_TRANSFER,
         }
     }
 
@@ -97,7 +97,7 @@ impl TraceReader {
             recorded
         } else {
             // The paper's reply has no index, so it is inferred from the logs of the two nodes.
-            self.log_of(route.from).common(self.log_of(route.to))
+            self.log_of(route.from).common_prefix_len(self.log_of(route.to))
         };
         AppendEntriesReply { term: raw.term.or_zero(), success, match_index, round: NO_ROUND }
     }
@@ -123,7 +123,7 @@ impl TraceReader {
 impl SnapshotCache {
     /// The state machine after all entries of a log.
     fn store_after(&mut self, log: &Log) -> Store {
-        let continues_cached_log = self.log.common(log) >= self.log.last_index();
+        let continues_cached_log = self.log.common_prefix_len(log) >= self.log.last_index();
         if !continues_cached_log {
             *self = SnapshotCache::default();
         }
@@ -131,7 +131,7 @@ impl SnapshotCache {
         for (index, entry) in log.slice(self.log.last_index(), log.last_index()).to_vec() {
             let command = entry.command.as_deref().unwrap_or_default();
             // A command may ask for a random value. A trace does not show the store, so any fixed source will do.
-            let randomness = RandomSource { seed: 0, node: NodeId::FIRST, place: index };
+            let randomness = RandomSource { seed: 0, node: NodeId::FIRST, command_index: index };
             self.store.write(command, randomness);
         }
         self.log = log.clone();

@@ -63,7 +63,7 @@ pub(super) fn role(word: &str) -> Result<Role, Diagnostic> {
     match ROLES.into_iter().find(|role| lowercase.ends_with(role.name())) {
         Some(_) if is_precandidate(word) => Ok(Role::Follower),
         Some(role) => Ok(role),
-        None => Err(Diagnostic::unknown("error.record-role", word, ROLES.map(Role::name))),
+        None => Err(Diagnostic::unknown_word("error.record-role", word, ROLES.map(Role::name))),
     }
 }
 

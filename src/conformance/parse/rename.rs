@@ -35,7 +35,7 @@ impl Rename {
         };
         let new = new.trim();
         if old.is_empty() || new.is_empty() {
-            return Err(Diagnostic::word("error.rename", pair));
+            return Err(Diagnostic::about_word("error.rename", pair));
         }
         Ok(Rename { scope, old: old.into(), new: new.into() })
     }

@@ -98,7 +98,9 @@ pub(super) fn milliseconds(time: f64) -> f64 {
 pub(super) fn parse_timestamp(text: &str) -> Option<Timestamp> {
     let (ms, period_ms) = match parse_minutes_and_seconds(text) {
         Some(ms) => (ms, HOUR_MS),
-        None => (dates::read(text).map(|time| time.milliseconds()).or_else(|| parse_unpadded(text))?, DAY_MS),
+        None => {
+            (dates::parse(text).map(|time| time.milliseconds()).or_else(|| parse_unpadded(text))?, DAY_MS)
+        }
     };
 
     // A larger reading has a date, or is an elapsed time that goes on counting.

@@ -5,7 +5,7 @@
 
 use super::requirements::Requirement;
 use crate::conformance::Fields;
-use crate::model::rule::RECORDED;
+use crate::model::rule::RECORDED_VIOLATION;
 use crate::model::{Datum, NodeId, Reason, Rule};
 
 /// What is at stake when a step breaks a requirement.
@@ -25,7 +25,7 @@ impl Risk {
     /// The risk that [`Breach::reason`] has recorded. A reason holds only values for its sentences, so the risk is
     /// stored there as its catalog key.
     pub(crate) fn of(reason: &Reason) -> Risk {
-        let recorded = reason.value("risk").to_string();
+        let recorded = reason.argument("risk").to_string();
         let risks = [Risk::Elections, Risk::Logs, Risk::Progress];
         risks.into_iter().find(|risk| risk.key() == recorded).unwrap_or(Risk::Nothing)
     }
@@ -143,10 +143,10 @@ impl Breach {
         let rule = relevant_rule.unwrap_or(requirement.rules[0]);
 
         let mut reason = Reason::new(rule, node, None);
-        reason.values.extend(values);
+        reason.arguments.extend(values);
         reason.with("requirement", String::from(requirement.sentence));
         reason.with("risk", String::from(risk.key()));
-        reason.broken_with_text(&RECORDED, key);
+        reason.violated_by_with_text(&RECORDED_VIOLATION, key);
         reason
     }
 }

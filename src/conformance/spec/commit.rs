@@ -134,7 +134,7 @@ impl Step<'_> {
 
     /// The nodes that a leader knows to have its entry at this index.
     pub(super) fn holders(&self, index: u64) -> NodeSet {
-        self.config.all().filter(|node| self.replicated_up_to(*node) >= index).collect()
+        self.config.node_ids().filter(|node| self.replicated_up_to(*node) >= index).collect()
     }
 
     /// The last of its entries that a leader knows a node to have.
@@ -151,7 +151,7 @@ impl Step<'_> {
     fn highest_committable(&self) -> u64 {
         let last = self.after.log.last_index();
         // The highest committable entry is the last one that some node has, so only those indexes are tried.
-        let last_indexes = self.config.all().map(|node| self.acknowledged(node).min(last)).chain([last]);
+        let last_indexes = self.config.node_ids().map(|node| self.acknowledged(node).min(last)).chain([last]);
         let committable = last_indexes.filter(|index| self.may_commit(*index));
         committable.fold(self.before.commit_index, u64::max)
     }
@@ -159,8 +159,10 @@ impl Step<'_> {
     /// The highest index that a follower knows to be committed, and to be the same in its own log.
     fn highest_announced(&self) -> u64 {
         let announced = match self.leader_request() {
-            Some((_, Message::Append(append))) => append.leader_commit.min(self.verified_index(append)),
-            Some((_, Message::Install(install))) => install.snapshot.log.last_index(),
+            Some((_, Message::AppendEntries(append))) => {
+                append.leader_commit.min(self.verified_index(append))
+            }
+            Some((_, Message::InstallSnapshot(install))) => install.snapshot.log.last_index(),
             _ => 0,
         };
         announced.max(self.before.commit_index)

@@ -86,7 +86,7 @@ fn stays_silent(step: &Step<'_>) -> bool {
 /// Unless an option announces this behavior, the node must be seen not to reply.
 fn ignores_request_vote(step: &Step<'_>) -> bool {
     let Step { before, after, sent, config, .. } = *step;
-    let Input::Message(_, Message::Vote(request)) = step.input else { return false };
+    let Input::Message(_, Message::RequestVote(request)) = step.input else { return false };
 
     let is_unchanged =
         after.term == before.term() && after.vote == before.disk.voted_for && after.role == before.role;
@@ -95,7 +95,7 @@ fn ignores_request_vote(step: &Step<'_>) -> bool {
     }
 
     let is_seen_silent = sent.is_empty() && step.observed.has_replies;
-    let is_announced = config.is(&CHECK_QUORUM, "on") || config.is(&PREVOTE, "on");
+    let is_announced = config.option_is(&CHECK_QUORUM, "on") || config.option_is(&PREVOTE, "on");
     let grants = sent.iter().any(|(_, message)| matches!(message, Message::VoteReply(_, true)));
     is_seen_silent || (is_announced && !grants)
 }
@@ -209,8 +209,10 @@ fn commits_on_all(step: &Step<'_>) -> bool {
 ///
 /// The leader must not count its own copy before it is on disk.
 fn writes_log_later(step: &Step<'_>) -> bool {
-    let has_committed_on_disk =
-        step.observed.disk.is_none_or(|disk| disk.log.common(&step.after.log) >= step.after.commit);
+    let has_committed_on_disk = step
+        .observed
+        .disk
+        .is_none_or(|disk| disk.log.common_prefix_len(&step.after.log) >= step.after.commit);
     step.after.role == Role::Leader && has_committed_on_disk
 }
 

@@ -125,7 +125,7 @@ fn expected_answer(step: &Step<'_>, candidate: NodeId, request: &RequestVote) ->
     let denies = step.after.vote.is_none();
     if !step.knows(Fields::LOG) {
         Expected::new(Some(candidate), &ONE_VOTE).unless(denies)
-    } else if step.before.is_ahead_of(request) {
+    } else if step.before.has_newer_log_than(request) {
         Expected::new(None, &UP_TO_DATE)
     } else if denies {
         Expected::new(Some(candidate), &GRANT).unless(step.permits(Deviation::DeniesWhileLed))
@@ -189,7 +189,7 @@ pub(super) fn counted_votes(step: &Step<'_>) -> Verdict {
 
     let mut received = step.votes();
     received.insert(step.before.id);
-    let counts_only_received = counted.among(received) == counted;
+    let counts_only_received = counted.intersection(received) == counted;
     require(counts_only_received, || {
         let requirement = if step.is_stale() { &STALE_VOTE } else { &MAJORITY };
         Breach::new(requirement, "counts-votes").comparing(counted, received).with("term", step.after.term)
@@ -212,6 +212,7 @@ pub(super) fn timer(step: &Step<'_>) -> Verdict {
 impl Step<'_> {
     /// Whether Figure 2 answers this current request with a vote, given whom the node has voted for.
     pub(super) fn grants(&self, candidate: NodeId, request: &RequestVote) -> bool {
-        self.after.vote == Some(candidate) && !(self.knows(Fields::LOG) && self.before.is_ahead_of(request))
+        self.after.vote == Some(candidate)
+            && !(self.knows(Fields::LOG) && self.before.has_newer_log_than(request))
     }
 }

@@ -34,7 +34,7 @@ pub(super) fn sent(step: &Step<'_>) -> Verdict {
     for (to, message) in step.sent {
         let sent = Sent { step, to: *to, message };
         match message {
-            Message::Vote(request) => sent.check_request_vote(request)?,
+            Message::RequestVote(request) => sent.check_request_vote(request)?,
             Message::VoteReply(_, granted) => {
                 if *granted {
                     sent.check_granted_vote()?;
@@ -43,12 +43,12 @@ pub(super) fn sent(step: &Step<'_>) -> Verdict {
                 }
                 sent.check_reply_term(*granted)?;
             }
-            Message::Append(append) => sent.check_append_entries(append)?,
+            Message::AppendEntries(append) => sent.check_append_entries(append)?,
             Message::AppendReply(reply) => {
                 sent.check_append_reply(reply)?;
                 sent.check_reply_term(reply.success)?;
             }
-            Message::Install(install) => sent.check_install_snapshot(install)?,
+            Message::InstallSnapshot(install) => sent.check_install_snapshot(install)?,
             _ => {}
         }
     }
@@ -66,7 +66,7 @@ pub(super) fn persisted_first(step: &Step<'_>) -> Verdict {
     require(disk.term == state.term, || not_persisted(&PERSIST_VOTE, "current_term"))?;
     require(disk.vote == state.vote, || not_persisted(&PERSIST_VOTE, "voted_for"))?;
 
-    let has_log = disk.log.common(&state.log) == state.log.last_index();
+    let has_log = disk.log.common_prefix_len(&state.log) == state.log.last_index();
     require(has_log || step.permits(Deviation::WritesLogLater), || not_persisted(&PERSIST_LOG, "log"))
 }
 
@@ -80,8 +80,8 @@ impl Step<'_> {
         let Input::Message(from, request) = self.input else { return None };
         let is_pair = matches!(
             (request, reply),
-            (Message::Vote(_), Message::VoteReply(..))
-                | (Message::Append(_) | Message::Install(_), Message::AppendReply(_))
+            (Message::RequestVote(_), Message::VoteReply(..))
+                | (Message::AppendEntries(_) | Message::InstallSnapshot(_), Message::AppendReply(_))
         );
         if is_pair && from == to { Some(request) } else { None }
     }
@@ -96,7 +96,7 @@ impl Sent<'_> {
     /// A breach that names the message.
     fn breach(&self, requirement: &'static Requirement, key: &'static str) -> Breach {
         let breach = Breach::new(requirement, key).with("peer", self.to).with("term", self.step.after.term);
-        breach.with("type", String::from(self.message.kind().trace))
+        breach.with("type", String::from(self.message.kind().trace_name))
     }
 
     /// A breach by a reply to RequestVote, which names the candidate and the node's vote.
@@ -157,10 +157,10 @@ impl Sent<'_> {
     /// A vote is granted only for a current request with an up-to-date log, and only to the candidate in votedFor.
     fn check_granted_vote(&self) -> Verdict {
         let step = self.step;
-        if let Some(Message::Vote(request)) = self.request() {
+        if let Some(Message::RequestVote(request)) = self.request() {
             require(!step.is_stale(), || self.vote_breach(&STALE_VOTE, "votes-late"))?;
 
-            let is_candidate_behind = step.knows(Fields::LOG) && step.before.is_ahead_of(request);
+            let is_candidate_behind = step.knows(Fields::LOG) && step.before.has_newer_log_than(request);
             require(!is_candidate_behind, || self.vote_breach(&UP_TO_DATE, "votes-blindly"))?;
         }
 
@@ -171,7 +171,7 @@ impl Sent<'_> {
     /// A vote is not denied to a candidate that has got it.
     fn check_denied_vote(&self) -> Verdict {
         let step = self.step;
-        let Some(Message::Vote(request)) = self.request() else { return Ok(()) };
+        let Some(Message::RequestVote(request)) = self.request() else { return Ok(()) };
         if step.is_stale() || !step.knows(Fields::LOG) {
             return Ok(());
         }
@@ -241,15 +241,15 @@ impl Sent<'_> {
         }
 
         match step.leader_request() {
-            Some((_, Message::Append(append))) if reply.success => {
+            Some((_, Message::AppendEntries(append))) if reply.success => {
                 require(step.passes_check(append), || self.append_breach(&CHECK, "takes"))?;
                 self.check_match_index(reply, step.verified_index(append))
             }
-            Some((_, Message::Append(append))) => {
+            Some((_, Message::AppendEntries(append))) => {
                 let may_reject = !step.passes_check(append) || step.permits(Deviation::RejectsCompacted);
                 require(may_reject, || self.append_breach(&ACKNOWLEDGE, "declines").harmless())
             }
-            Some((_, Message::Install(install))) => {
+            Some((_, Message::InstallSnapshot(install))) => {
                 self.check_match_index(reply, install.snapshot.log.last_index())
             }
             _ => Ok(()),

@@ -60,7 +60,7 @@ fn counts_votes(step: &Step<'_>) -> Verdict {
     if step.was(Role::Candidate) && !step.before.votes_granted.contains(step.before.id) {
         received.remove(step.before.id);
     }
-    let counts_all_received = received.among(counted) == received;
+    let counts_all_received = received.intersection(counted) == received;
     require(counts_all_received, || {
         undone(&MAJORITY, "counts-votes").comparing(counted, received).with("term", step.after.term)
     })
@@ -143,7 +143,8 @@ fn backs_up(step: &Step<'_>) -> Verdict {
 
     // A leader that pipelines counts entries as sent at once (dissertation §10.2.2), so look at the retry too.
     let retries_earlier = step.sent.iter().any(|(to, message)| {
-        *to == peer && matches!(message, Message::Append(append) if append.prev_log_index() + 1 < old_next)
+        *to == peer
+            && matches!(message, Message::AppendEntries(append) if append.prev_log_index() + 1 < old_next)
     });
     require(next.get(peer) < old_next || retries_earlier, || {
         undone(&NEXT, "try.step.no-back-up").with("peer", peer)
@@ -185,7 +186,7 @@ fn answers_request(step: &Step<'_>) -> Verdict {
         return Ok(());
     }
 
-    if matches!(request, Message::Vote(_)) {
+    if matches!(request, Message::RequestVote(_)) {
         return require_sent(step, &GRANT, from, &message::VOTE_REPLY);
     }
     let Some(append) = step.append() else { return Ok(()) };
@@ -237,5 +238,5 @@ fn require_sent(
 
 /// Adds the receiver and the type of a message to a breach.
 fn addressed(breach: Breach, to: NodeId, kind: &MessageKind) -> Breach {
-    breach.with("to", to).with("type", String::from(kind.trace))
+    breach.with("to", to).with("type", String::from(kind.trace_name))
 }

@@ -26,8 +26,8 @@ pub(super) fn log(step: &Step<'_>) -> Verdict {
     }
     let old = &step.before.disk.log;
     match step.leader_request() {
-        Some((_, Message::Append(append))) => return append_entries(step, append),
-        Some((_, Message::Install(install))) => return install_snapshot(step, install),
+        Some((_, Message::AppendEntries(append))) => return append_entries(step, append),
+        Some((_, Message::InstallSnapshot(install))) => return install_snapshot(step, install),
         _ => {}
     }
     if step.has_log(old) {
@@ -61,7 +61,7 @@ pub(super) fn leader_log(step: &Step<'_>) -> Verdict {
 
     require(step.permits(Deviation::AppendsOwnEntries), || {
         // The breach names the last entry of another term.
-        let index = new.last(|entry| entry.term != step.after.term);
+        let index = new.last_index_where(|entry| entry.term != step.after.term);
         let breach = Breach::new(&REQUEST, "entry-term").comparing(new.term_at(index), step.after.term);
         breach.with("index", index).about(Fields::LOG)
     })
@@ -211,9 +211,9 @@ impl Step<'_> {
     fn first_conflict(&self, append: &AppendEntries, log: &Log) -> Option<u64> {
         let compacted = self.compacted();
         if compacted > append.prev_log_index() {
-            append.entries.starting_after(compacted).conflict(log)
+            append.entries.starting_after(compacted).first_conflict(log)
         } else {
-            append.entries.conflict(log)
+            append.entries.first_conflict(log)
         }
     }
 

@@ -57,7 +57,7 @@ pub(super) fn log(step: &Step<'_>) -> Verdict {
     }
 
     let committed = step.before.commit_index.min(old.last_index());
-    let common_prefix_len = old.common(&step.after.log);
+    let common_prefix_len = old.common_prefix_len(&step.after.log);
     require(common_prefix_len >= committed, || step.log_breach(&CONFLICT, old))
 }
 

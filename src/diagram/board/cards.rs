@@ -19,9 +19,9 @@ pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &Mess
     let room = usize::from(columns.saturating_sub(EDGE_COLUMNS)).max(1);
 
     let mut texts = card.facts(catalog);
-    let has_own_promise = table.rows.iter().any(|row| row.id == card.id && !row.body.is_empty());
+    let has_own_promise = table.rows.iter().any(|row| row.id == card.id && !row.card_lines.is_empty());
     if has_own_promise {
-        let lines = card.lines.iter().filter(|line| line.word != "promise").cloned().collect();
+        let lines = card.lines.iter().filter(|line| line.label_key != "promise").cloned().collect();
         texts = Card { lines, ..card.clone() }.facts(catalog);
     }
 
@@ -32,8 +32,8 @@ pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &Mess
         *text = named.filter(|named| width(named) <= room).unwrap_or_else(|| number.into());
     }
 
-    let timer = table.timers().and_then(|column| column.cells.get(card.id.index()));
-    texts.extend(timer.filter(|cell| cell.gauge.is_some()).map(|cell| catalog.format(&cell.text)));
+    let timer = table.timer_column().and_then(|column| column.cells.get(card.id.index()));
+    texts.extend(timer.filter(|cell| cell.timer_progress.is_some()).map(|cell| catalog.format(&cell.text)));
     texts.iter().flat_map(|text| wrap_words(text, room)).collect()
 }
 
@@ -61,8 +61,8 @@ fn wrap_words(text: &str, columns: usize) -> Vec<String> {
 
 /// The name of a card's main number, such as “balance”.
 fn main_heading(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Option<String> {
-    let line = card.lines.iter().find(|line| line.bare)?;
-    let column = table.columns.iter().find(|column| column.id == line.word)?;
+    let line = card.lines.iter().find(|line| line.hides_label)?;
+    let column = table.columns.iter().find(|column| column.id == line.label_key)?;
     Some(catalog.format(&column.heading))
 }
 

@@ -36,7 +36,7 @@ impl Part {
     fn includes(self, message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
         match self {
             Part::Heartbeats => belongs_to_heartbeat(message, timeline),
-            Part::Messages(kind) => message.kind().line == kind,
+            Part::Messages(kind) => message.kind().script_name == kind,
             Part::Cluster | Part::Tracker | Part::InFlight | Part::Links | Part::Bug | Part::Violation => {
                 false
             }
@@ -80,7 +80,7 @@ impl Focus {
         }
 
         let is_leftover = self.own_messages.as_ref().is_some_and(|own| {
-            message.step() <= own.sent_after && own.awaited.binary_search(&message.id()).is_err()
+            message.sent_in_step() <= own.sent_after && own.awaited.binary_search(&message.id()).is_err()
         });
         !is_leftover && !self.hides(Part::InFlight) && !self.hides_type_of(message, timeline)
     }

@@ -51,7 +51,7 @@ impl Notes {
 
     /// Whether a request is shown as a read that has returned a stale value.
     pub fn is_stale(&self, request: &Request) -> bool {
-        request.stale && !self.hides_verdicts
+        request.is_stale_read && !self.hides_verdicts
     }
 
     pub fn labels_of(&self, node: NodeId) -> impl Iterator<Item = &Phrase> {
@@ -81,7 +81,7 @@ impl Notes {
     /// The nodes that are in both of two groups.
     pub fn overlap(&self) -> NodeSet {
         match &self.groups[..] {
-            [first, second] => first.nodes.among(second.nodes),
+            [first, second] => first.nodes.intersection(second.nodes),
             _ => NodeSet::default(),
         }
     }
@@ -112,7 +112,7 @@ impl Notes {
 }
 
 fn guarantee_name(guarantee: &str) -> UiText {
-    UiText { key: format!("guarantee.{guarantee}.name").into(), values: Vec::new() }
+    UiText { key: format!("guarantee.{guarantee}.name").into(), arguments: Vec::new() }
 }
 
 /// Says in plain words what has gone wrong, and then names the guarantee, which the learner may not have met yet.
@@ -123,21 +123,21 @@ fn describe_violation(guarantee: &str, catalog: &MessageCatalog) -> String {
 
 /// Says that bugs are injected. Their names are left out if they are secret, or could answer a question.
 pub(super) fn injected_bugs(facts: &Facts, hides_names: bool) -> Option<UiText> {
-    if facts.config.secret {
+    if facts.config.hides_bugs {
         return Some("status.secret-bug".into());
     }
-    if facts.broken.is_empty() {
+    if facts.injected_bugs.is_empty() {
         return None;
     }
 
     let key = if hides_names { "board.unnamed-bugs" } else { "status.bugs" };
-    Some(UiText::plain(key).with("count", facts.broken.len()))
+    Some(UiText::plain(key).with("count", facts.injected_bugs.len()))
 }
 
 /// Shows as failures the successes that make up a violation: the elections of two leaders, or two chosen values.
 pub(super) fn mark_violation(overview: &mut Overview, violation: &Violation, facts: &Facts) {
     let mut is_about_choice = false;
-    for (total, tone) in overview.table.grid.columns.iter_mut().filter_map(|column| column.total.as_mut()) {
+    for (total, tone) in overview.table.grid.columns.iter_mut().filter_map(|column| column.footer.as_mut()) {
         if *tone == Tone::Good && names_witnessed_value(total, violation) {
             *tone = Tone::Bad;
             is_about_choice = true;
@@ -147,7 +147,7 @@ pub(super) fn mark_violation(overview: &mut Overview, violation: &Violation, fac
     let rivals = rival_leaders(violation, facts);
     for round in &mut overview.rounds {
         let is_involved = match round.kind {
-            RoundKind::Election => round.node.is_some_and(|node| rivals.contains(node)),
+            RoundKind::Election => round.owner.is_some_and(|node| rivals.contains(node)),
             _ => is_about_choice,
         };
         if is_involved && round.state == RoundState::Done {
@@ -157,13 +157,13 @@ pub(super) fn mark_violation(overview: &mut Overview, violation: &Violation, fac
 }
 
 fn names_witnessed_value(total: &UiText, violation: &Violation) -> bool {
-    let Some((_, value)) = total.values.iter().find(|(name, _)| *name == "value") else { return false };
-    violation.witness.iter().any(|(_, witnessed)| witnessed.to_string() == value.to_string())
+    let Some((_, value)) = total.arguments.iter().find(|(name, _)| *name == "value") else { return false };
+    violation.values.iter().any(|(_, witnessed)| witnessed.to_string() == value.to_string())
 }
 
 /// The nodes that were elected in the same term, and are still in it.
 fn rival_leaders(violation: &Violation, facts: &Facts) -> NodeSet {
     let Datum::Nodes(leaders) = violation.value("leaders") else { return NodeSet::default() };
     let in_term = facts.nodes.iter().filter(|node| node.epoch == violation.number("term"));
-    leaders.among(in_term.map(|node| node.id).collect())
+    leaders.intersection(in_term.map(|node| node.id).collect())
 }

@@ -1,7 +1,7 @@
 //! The part of a run's [trail](crate::diagram::trail) that a board shows.
 
 use super::focus::Part;
-use super::{BoardState, Parts};
+use super::{BoardState, ShownParts};
 use crate::account::acknowledges_heartbeat;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::sequence::NodeEvent;
@@ -36,7 +36,7 @@ impl Default for TrailSpan {
     }
 }
 
-impl Parts {
+impl ShownParts {
     /// The state at a moment of a run, with its trail.
     pub fn with_trail(&self, history: &History, moment: MomentId, facts: &Facts) -> BoardState {
         let trail = self.trails(history, &[(moment, facts)], &[]).pop().unwrap_or_default();
@@ -59,7 +59,7 @@ impl Parts {
         let wanted_start = if self.span.earlier_rows > 0 { 0 } else { after };
         let start_step = wanted_start.max(first_step.saturating_sub(MAX_PAST_STEPS));
         let timeline = Timeline::through(history, last);
-        let start = timeline.id(start_step).unwrap_or_default();
+        let start = timeline.moment_id(start_step).unwrap_or_default();
 
         let moved: BTreeSet<u64> = moves.iter().map(|moved| moved.message().id).collect();
         let is_wanted = |step: &u64| {
@@ -71,7 +71,7 @@ impl Parts {
         };
         let wanted = (start_step + 1..=history.depth(last))
             .filter(is_wanted)
-            .filter_map(|step| timeline.id(step))
+            .filter_map(|step| timeline.moment_id(step))
             .collect();
         // Rows that the page hides must not push the others out.
         let mut trail =
@@ -102,7 +102,7 @@ impl Parts {
 
         let is_routine =
             timeline.message(step).is_some_and(|message| acknowledges_heartbeat(&**message, timeline));
-        let is_chosen = timeline.moment(step).is_some_and(|moment| !moment.scheduled);
+        let is_chosen = timeline.moment(step).is_some_and(|moment| !moment.is_scheduled);
         !is_routine && (is_chosen || self.timeouts)
     }
 
@@ -114,7 +114,7 @@ impl Parts {
         }
 
         let event = row.steps.first().and_then(|step| timeline.moment(*step)).map(|moment| &moment.event);
-        matches!(event, Some(Event::Fire(_, timer, _)) if timer.is_heartbeat())
+        matches!(event, Some(Event::Timeout(_, timer, _)) if timer.is_heartbeat())
             && self.focus.hides(Part::Heartbeats)
     }
 
@@ -122,7 +122,7 @@ impl Parts {
     fn shows_row(&self, row: &TrailRow, timeline: &Timeline<'_>) -> bool {
         // If a refusal is drawn, so is the request that it answers.
         let mut sent =
-            row.steps.iter().filter_map(|step| timeline.mark(*step)).flat_map(|mark| mark.sent.iter());
+            row.steps.iter().filter_map(|step| timeline.summary(*step)).flat_map(|mark| mark.sent.iter());
         let shows_refusal =
             sent.any(|reply| is_rejection(&**reply) && !self.focus.hides_type_of(&**reply, timeline));
         if !shows_refusal && self.hides_all_messages(row, timeline) {

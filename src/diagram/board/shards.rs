@@ -7,7 +7,7 @@ pub(crate) const MAX_SHARDS: u64 = 10;
 /// The number of keys in a picture, in which each has a column.
 const SAMPLE_KEYS: u64 = 32;
 
-/// The first few of the keys that [`statistics::moved`] counts.
+/// The first few of the keys that [`statistics::moved_key_count`] counts.
 #[derive(Clone, Debug)]
 pub(crate) struct Resharding {
     /// The number of shards that exist before or after the change.
@@ -19,7 +19,7 @@ pub(crate) struct Resharding {
 impl Resharding {
     /// Returns `None` for an unknown scheme.
     pub fn new(from: u64, to: u64, scheme: &str) -> Option<Resharding> {
-        let mut keys = statistics::owners(SAMPLE_KEYS, from, to, scheme)?;
+        let mut keys = statistics::shard_owners(SAMPLE_KEYS, from, to, scheme)?;
         keys.sort_unstable();
         Some(Resharding { shards: from.max(to), keys })
     }

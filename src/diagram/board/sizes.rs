@@ -1,9 +1,9 @@
 //! Measures what the states on a board need at most, so that they can share one [layout](super::layout).
 
-use super::Look;
+use super::StateStyle;
 use super::focus::Part;
 use super::shards::Resharding;
-use super::{BoardState, Parts, cards};
+use super::{BoardState, ShownParts, cards};
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
 use crate::diagram::contents::Card;
@@ -44,7 +44,7 @@ impl Reserve {
     pub const NONE: Reserve = Reserve { tracker_rows: 0, card_lines: 0 };
 
     /// Grows until it has room for this state.
-    pub fn include(&mut self, parts: &Parts, facts: &Facts, catalog: &MessageCatalog) {
+    pub fn include(&mut self, parts: &ShownParts, facts: &Facts, catalog: &MessageCatalog) {
         if !parts.has_table() {
             let cards = Diagram::of(facts, &parts.show).cards;
             let lines = largest(&cards, |card| card.facts(catalog).len() + meter_lines(card));
@@ -126,7 +126,7 @@ pub(crate) struct BoardSizes<'a> {
     pub(super) is_story: bool,
     pub(super) has_story_width: bool,
     pub(super) has_clients: bool,
-    pub(super) look: Look,
+    pub(super) look: StateStyle,
     pub(super) lanes: LaneRows,
     /// How many of the least rows of the lanes are given up before the cards are.
     pub(super) spare_lane_rows: u16,
@@ -189,7 +189,7 @@ impl<'a> BoardSizes<'a> {
             has_overlap: states
                 .iter()
                 .flat_map(|state| &state.table.grid.observations)
-                .any(|observation| observation.is_overlap),
+                .any(|observation| observation.is_quorum_overlap),
             added_lines: states
                 .iter()
                 .flat_map(|state| nodes.iter().map(|node| AddedLines::of(state, node, catalog)))
@@ -274,7 +274,7 @@ impl<'a> BoardSizes<'a> {
 
     /// Whether a board of this width would lose some of the nodes' state.
     pub fn is_cut_at(&self, columns: u16) -> bool {
-        if self.has_table && self.look != Look::Table {
+        if self.has_table && self.look != StateStyle::Table {
             !self.has_wide_cards(columns)
         } else if self.has_table {
             self.essential_width + self.grid_width > columns
@@ -298,11 +298,11 @@ impl<'a> BoardSizes<'a> {
 
     /// The cards on a board of this width.
     pub(super) fn seats(&self, columns: u16) -> Vec<Area> {
-        map::row_seats(Area { columns, ..Area::default() }, self.nodes.len(), 0)
+        map::row_card_areas(Area { columns, ..Area::default() }, self.nodes.len(), 0)
     }
 
     pub(super) fn card_width(&self, columns: u16) -> u16 {
-        self.seats(columns).first().map_or(0, |seat| seat.columns)
+        self.seats(columns).first().map_or(0, |card_area| card_area.columns)
     }
 
     /// Whether the cards on a board of this width can hold their nodes' state.
@@ -315,13 +315,13 @@ impl<'a> BoardSizes<'a> {
     pub(super) fn rows_per_band(&self, columns: u16) -> u16 {
         let is_proposer = |node: NodeId| self.table.rows[node.index()].kind == CardKind::OnlyProposer;
         let acceptors = self.nodes.iter().zip(self.seats(columns)).filter(|(node, _)| !is_proposer(*node));
-        let end = acceptors.last().map_or(columns, |(_, seat)| seat.column + seat.columns);
+        let end = acceptors.last().map_or(columns, |(_, card_area)| card_area.column + card_area.columns);
         if end + map::BAND_TITLE_COLUMNS <= columns { 1 } else { 2 }
     }
 
     /// The number of bars of the largest chart, which takes the place of the board.
     pub(super) fn chart_bars(&self) -> u16 {
-        largest(&self.diagrams, |diagram| diagram.spreads.len())
+        largest(&self.diagrams, |diagram| diagram.distributions.len())
     }
 
     /// The most lines inside a card of this width, including its tally.
@@ -355,7 +355,7 @@ fn distinct_cards<'a>(diagrams: &[&'a Diagram]) -> Vec<&'a Card> {
 fn max_tracker_rows(state: &BoardState) -> u16 {
     if state.focus.hides(Part::Tracker) {
         0
-    } else if state.look == Look::Bands {
+    } else if state.look == StateStyle::Bands {
         1
     } else {
         MAX_TRACKER_ROWS
@@ -372,7 +372,7 @@ struct AddedLines {
 
 impl AddedLines {
     fn of(state: &BoardState, node: NodeId, catalog: &MessageCatalog) -> AddedLines {
-        let from_lab = state.table.rows.get(node.index()).map_or(0, |row| row.body.len());
+        let from_lab = state.table.rows.get(node.index()).map_or(0, |row| row.card_lines.len());
         let labels = state.notes.labels_of(node).map(|label| label.get(catalog).into()).collect();
         AddedLines { node, from_lab: from_lab.min(BALLOT_LINES), labels }
     }
@@ -396,13 +396,13 @@ fn largest<T>(items: &[T], size: impl Fn(&T) -> usize) -> u16 {
 
 /// The number of rounds that a node has begun.
 fn begun_rounds(state: &BoardState) -> usize {
-    state.rounds.iter().filter(|round| round.node.is_some() && round.state != RoundState::Waiting).count()
+    state.rounds.iter().filter(|round| round.owner.is_some() && round.state != RoundState::NotStarted).count()
 }
 
 /// The number of these nodes that are collecting votes.
 fn count_elections(cards: &[Card]) -> usize {
     let tallies = cards.iter().filter_map(|card| card.tally);
-    tallies.filter(|tally| ["tally.votes", "tally.prevotes"].contains(&tally.word)).count()
+    tallies.filter(|tally| ["tally.votes", "tally.prevotes"].contains(&tally.label_key)).count()
 }
 
 /// The lines that a card needs for its tally. The tracker has the votes of an election.
@@ -435,7 +435,7 @@ fn column_width(column: &StateColumn, catalog: &MessageCatalog) -> usize {
 fn grid_column_width(column: &GridColumn, catalog: &MessageCatalog) -> usize {
     let tiles = column.tiles.iter().flatten().map(|tile| {
         // A log entry also has its term and room for the commit mark.
-        let extra = if tile.prefix.is_empty() { 0 } else { width(&tile.prefix) + 3 };
+        let extra = if tile.epoch_label.is_empty() { 0 } else { width(&tile.epoch_label) + 3 };
         width(&catalog.format_as(&tile.text, true)) + extra
     });
     tiles.fold(width(&catalog.format(&column.heading)), usize::max) + 3

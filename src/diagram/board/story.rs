@@ -5,7 +5,7 @@ use crate::model::text::distinct;
 use crate::model::{Facts, NodeFacts, labels};
 use std::sync::Arc;
 
-/// Stands for the stored number in [`Story::value`].
+/// Stands for the stored number in [`LessonStory::value`].
 pub(crate) const VALUE_MARK: &str = "{}";
 /// More commands than a card has room for.
 const MAX_TILES: usize = 8;
@@ -24,7 +24,7 @@ impl Phrase {
 
 /// The `[story]` table of a lesson.
 #[derive(Debug)]
-pub(crate) struct Story {
+pub(crate) struct LessonStory {
     /// How a stored number is written, such as `${}`.
     pub value: Phrase,
     pub requests: Vec<StoryRequest>,
@@ -33,7 +33,7 @@ pub(crate) struct Story {
 /// What a command means in the story.
 #[derive(Debug)]
 pub(crate) struct StoryRequest {
-    /// The [label](labels::command) of the command, by which diagrams know it.
+    /// The [label](labels::short_command) of the command, by which diagrams know it.
     pub label: String,
     pub client: Phrase,
     pub text: Phrase,
@@ -41,10 +41,10 @@ pub(crate) struct StoryRequest {
     pub has_tile: bool,
 }
 
-impl Story {
+impl LessonStory {
     /// The label of a story's request that reads a key.
     pub fn label_of_read(key: &str) -> String {
-        labels::command(&format!("{}{key}", labels::READ))
+        labels::short_command(&format!("{}{key}", labels::READ_PREFIX))
     }
 
     pub fn request(&self, label: &str) -> Option<&StoryRequest> {
@@ -71,7 +71,7 @@ impl Story {
         let newest_first =
             (1..=log.last_index()).rev().filter_map(|index| log.entry(index)?.command.as_deref());
         let mut tiles: Vec<String> = newest_first
-            .map(labels::command)
+            .map(labels::short_command)
             .filter(|label| self.request(label).is_none_or(|request| request.has_tile))
             .take(MAX_TILES)
             .collect();
@@ -83,14 +83,15 @@ impl Story {
 /// A story in one state of the cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct StoryState {
-    pub story: Arc<Story>,
+    pub story: Arc<LessonStory>,
     /// The last commands of each node, in its order; `None` if the protocol keeps no commands.
     pub tiles: Option<Vec<Vec<String>>>,
 }
 
 impl StoryState {
-    pub fn of(story: &Arc<Story>, facts: &Facts) -> StoryState {
-        let tiles = facts.profile.log.map(|_| facts.nodes.iter().map(|node| story.tiles(node)).collect());
+    pub fn of(story: &Arc<LessonStory>, facts: &Facts) -> StoryState {
+        let tiles =
+            facts.profile.log_field.map(|_| facts.nodes.iter().map(|node| story.tiles(node)).collect());
         StoryState { story: story.clone(), tiles }
     }
 

@@ -2,7 +2,7 @@
 
 use super::{Client, RECENT_REQUESTS};
 use crate::diagram::show;
-use crate::model::{Answer, Facts, NodeId, NodeSet, Request};
+use crate::model::{Facts, NodeId, NodeSet, Request, RequestStatus};
 use std::cmp::Reverse;
 
 /// The number of nodes whose latest requests are shown in any case.
@@ -21,7 +21,8 @@ pub(in crate::diagram) fn shown_requests(facts: &Facts) -> Vec<&Request> {
 
     let mut shown = Vec::new();
     for (age, (node, request)) in latest.into_iter().enumerate().rev() {
-        let is_current = request.is_pending() || request.reply().map(|reply| reply.when) > newest_sending;
+        let is_current =
+            request.is_pending() || request.reply().map(|reply| reply.received_at) > newest_sending;
         // A client that has retried elsewhere leaves its place empty.
         if request.node == node && (age < RECENT_NODES || is_current) {
             shown.push(request);
@@ -33,9 +34,10 @@ pub(in crate::diagram) fn shown_requests(facts: &Facts) -> Vec<&Request> {
 /// Each node with the request that was last sent to it, newest first.
 fn latest_by_node(facts: &Facts) -> Vec<(NodeId, &Request)> {
     let mut sendings = Vec::new();
-    for (_, request) in facts.clients.newest().take(RECENT_REQUESTS) {
+    for (_, request) in facts.clients.newest_first().take(RECENT_REQUESTS) {
         sendings.push((request.last_sent, request.node, request));
-        sendings.extend(request.earlier.iter().map(|attempt| (attempt.sent, attempt.node, request)));
+        sendings
+            .extend(request.earlier_attempts.iter().map(|attempt| (attempt.sent_at, attempt.node, request)));
     }
     sendings.sort_by_key(|(sent, ..)| Reverse(*sent));
 
@@ -45,11 +47,11 @@ fn latest_by_node(facts: &Facts) -> Vec<(NodeId, &Request)> {
 }
 
 fn client(request: &Request) -> Client {
-    let answer = match request.answer {
-        Answer::Nothing => "picture.waits",
-        Answer::Refused(_) => "picture.refused",
-        Answer::Told(_) => "picture.told",
-        Answer::Unknown => "picture.unknown",
+    let status_key = match request.status {
+        RequestStatus::Pending => "picture.waits",
+        RequestStatus::Refused(_) => "picture.refused",
+        RequestStatus::Acknowledged(_) => "picture.told",
+        RequestStatus::Unknown => "picture.unknown",
     };
-    Client { node: request.node, command: show::request(request), answer }
+    Client { node: request.node, command: show::request(request), status_key }
 }

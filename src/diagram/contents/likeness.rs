@@ -6,13 +6,13 @@
 
 use super::ShownMessage;
 use crate::model::NodeId;
-use crate::protocol::news::only_travels_along;
+use crate::protocol::news::is_incidental_field;
 use crate::sim::explore::Memo;
 use std::hash::{Hash, Hasher};
 
 /// Where a message belongs. Both numbers are below the number of messages, and mean nothing but equality.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Likeness {
+pub(crate) struct GroupingKey {
     /// It is the same for like messages.
     pub contents: usize,
     /// It is the same for those that can share a row.
@@ -27,7 +27,7 @@ struct Contents<'a> {
 
 impl Contents<'_> {
     fn fields(&self) -> impl Iterator<Item = &str> {
-        self.message.fields().filter(|(name, _)| !only_travels_along(name)).map(|(_, text)| text)
+        self.message.fields().filter(|(name, _)| !is_incidental_field(name)).map(|(_, text)| text)
     }
 }
 
@@ -47,14 +47,14 @@ impl Hash for Contents<'_> {
 }
 
 /// The likeness of each message. Replies share one arrowhead, so those of a row also have the same `fate`.
-pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fate)]) -> Vec<Likeness> {
+pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fate)]) -> Vec<GroupingKey> {
     let mut oldest_first: Vec<usize> = (0..messages.len()).collect();
     oldest_first.sort_by_key(|index| messages[*index].0.id);
 
     let mut numbers = Memo::with_capacity(messages.len());
     let mut copies = Memo::with_capacity(messages.len());
     let mut rows = Memo::with_capacity(messages.len());
-    let mut found = vec![Likeness::default(); messages.len()];
+    let mut found = vec![GroupingKey::default(); messages.len()];
     for index in oldest_first {
         let (message, fate) = messages[index];
         let is_reply = message.class().is_reply;
@@ -66,7 +66,7 @@ pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fa
         let row = *rows.get_or_insert((series, *copy), index);
         *copy += 1;
 
-        found[index] = Likeness { contents, row };
+        found[index] = GroupingKey { contents, row };
     }
     found
 }

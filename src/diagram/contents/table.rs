@@ -4,9 +4,9 @@
 //! range of indexes that is left out.
 
 use super::{Card, Cell, TableColumn};
-use crate::diagram::{Show, hue};
-use crate::model::{Datum, Entries, Facts, Field, Log, NodeFacts, PictureSlot};
-use crate::protocol::other_decision;
+use crate::diagram::{Visibility, hue};
+use crate::model::{Datum, DiagramPosition, Entries, Facts, Field, Log, NodeFacts};
+use crate::protocol::decision_unlike_accepted;
 use std::collections::BTreeSet;
 
 /// The text of entries that are compacted or left out.
@@ -40,14 +40,14 @@ impl Row {
 
     fn len(&self) -> usize {
         match self {
-            Row::Entries(entries) => entries.last_index().max(entries.after()) as usize,
+            Row::Entries(entries) => entries.last_index().max(entries.prev_index()) as usize,
             Row::Commands(log) => log.last_index() as usize,
             Row::List(items) => items.len(),
             Row::Single(value) => usize::from(*value != Datum::Nothing),
         }
     }
 
-    fn text(&self, index: usize, show: &Show) -> String {
+    fn text(&self, index: usize, show: &Visibility) -> String {
         match self {
             Row::Entries(entries) => entry_text(entries, index as u64, show),
             Row::Commands(log) => {
@@ -61,12 +61,12 @@ impl Row {
 }
 
 /// The text of a log entry. Of the entries that a snapshot has replaced, only the last one still has its term.
-fn entry_text(entries: &Entries, index: u64, show: &Show) -> String {
+fn entry_text(entries: &Entries, index: u64, show: &Visibility) -> String {
     if let Some(entry) = entries.entry(index) {
         return show.entry(entry);
     }
     match entries.log().term_at(index) {
-        Some(term) if index == entries.after() => format!("{term}:{OMITTED}"),
+        Some(term) if index == entries.prev_index() => format!("{term}:{OMITTED}"),
         _ => OMITTED.into(),
     }
 }
@@ -103,11 +103,11 @@ pub(super) fn fill(
     cards: &mut [Card],
     nodes: &[&NodeFacts],
     facts: &Facts,
-    show: &Show,
+    show: &Visibility,
     max_entries: usize,
 ) -> Vec<TableColumn> {
     let mut headings = Vec::new();
-    for field in show.at(PictureSlot::Table) {
+    for field in show.at(DiagramPosition::Table) {
         let rows: Vec<Row> = nodes.iter().map(|node| Row::new(node.read(field.whole()))).collect();
         let is_list = rows.iter().any(Row::is_list);
         let columns = visible_columns(&rows, max_entries);
@@ -115,10 +115,10 @@ pub(super) fn fill(
         let first_column = headings.len();
         for column in &columns {
             let index = if is_list { Some(column.index) } else { None };
-            headings.push(TableColumn { word: field.word, index });
+            headings.push(TableColumn { label_key: field.why_name, index });
         }
 
-        let shows_commits = is_list && show.at(PictureSlot::Done).next().is_some();
+        let shows_commits = is_list && show.at(DiagramPosition::CommitMark).next().is_some();
         for ((card, node), row) in cards.iter_mut().zip(nodes).zip(rows) {
             if row.len() == 0 {
                 continue;
@@ -130,8 +130,10 @@ pub(super) fn fill(
                 let index = column.index as u64;
                 let text = if column.is_gap { OMITTED.into() } else { row.text(column.index, show) };
                 let hue = cell_hue(node, field, index, &text, facts);
-                let done = shows_commits && node.is_final(index) && other_decision(node, index).is_none();
-                card.row.push(Cell { done, hue, text });
+                let is_committed = shows_commits
+                    && node.knows_committed(index)
+                    && decision_unlike_accepted(node, index).is_none();
+                card.row.push(Cell { is_committed, hue, text });
             }
         }
     }

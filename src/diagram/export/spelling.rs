@@ -1,7 +1,7 @@
 //! How exported diagrams write a text: shortened, in ASCII, in a column, and in Mermaid.
 
 use crate::i18n::text_layout::width;
-use crate::model::text::{clip, plain};
+use crate::model::text::{clip, escape_controls};
 use crate::model::{MAX_NODES, NodeId};
 
 /// A word with more characters is a value or the name of a node. As many remain of it as in a log entry.
@@ -38,7 +38,7 @@ pub(crate) fn ascii_punctuation(text: &str) -> String {
 /// reads statement separators, comments, directives, HTML, Markdown and formulas inside labels.
 pub(crate) fn mermaid_text(text: &str) -> String {
     let mut escaped = String::new();
-    for ch in plain(text).chars() {
+    for ch in escape_controls(text).chars() {
         if is_harmless_in_mermaid(ch) {
             escaped.push(ch);
         } else {

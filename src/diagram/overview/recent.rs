@@ -38,13 +38,13 @@ impl RecentMessages {
     pub(crate) fn push(&mut self, step: &Moment) {
         if self.steps.len() == RECENT_STEPS {
             let oldest = self.steps.remove(0);
-            self.messages.drain(..oldest.sent);
+            self.messages.drain(..oldest.sent_count);
         }
         self.steps.push(RecentStep {
             event: step.event.clone(),
-            sent: step.mark.sent.len(),
-            changed_fields: step.mark.touch.bits(),
+            sent_count: step.summary.sent.len(),
+            changed_fields: step.summary.changed_fields.bits(),
         });
-        self.messages.extend(step.mark.sent.iter().cloned());
+        self.messages.extend(step.summary.sent.iter().cloned());
     }
 }

@@ -1,11 +1,11 @@
-//! Fills the [slots](crate::model::overview::Slots) of the rounds from the last steps of a run.
+//! Fills the [slots](crate::model::overview::ReplyBoxes) of the rounds from the last steps of a run.
 //!
 //! A state says who has been counted, but not in which order, and a node forgets its count once it has a quorum. The
 //! deliveries tell both. Full slots stay while only further replies arrive, so they survive the rest of their phase.
 
 use super::recent::RecentMessages;
 use crate::history::{History, Moment, MomentId};
-use crate::model::overview::{Exchange, Round, RoundStatus, Slots};
+use crate::model::overview::{ReplyBoxes, RoundMessages, TrackedRound, WaitingFor};
 use crate::model::{AnyEnvelope, Event, NodeId};
 use crate::protocol::news::is_rejection;
 use std::iter::successors;
@@ -14,7 +14,7 @@ use std::iter::successors;
 const SEARCHED_STEPS: usize = 160;
 
 /// Puts the voters into the order of their replies, and adds the slots of phases that have just ended.
-pub(super) fn fill(rounds: &mut [Round], history: &History, moment: MomentId, sent: &RecentMessages) {
+pub(super) fn fill(rounds: &mut [TrackedRound], history: &History, moment: MomentId, sent: &RecentMessages) {
     let newest_first = successors(history.moment(moment), |step| history.moment(step.parent));
     let past = Past { steps: newest_first.take(SEARCHED_STEPS).collect(), sent };
 
@@ -38,44 +38,45 @@ struct Grants {
 }
 
 impl Past<'_> {
-    fn fill(&self, round: &mut Round) {
-        for variant in round.previous.iter_mut().chain(&mut round.own_view) {
+    fn fill(&self, round: &mut TrackedRound) {
+        for variant in round.previous.iter_mut().chain(&mut round.by_own_messages) {
             self.fill(variant);
         }
 
         if let Some(slots) = self.just_passed(round) {
-            round.slots = Some(slots);
-        } else if let (Some(slots), Some(RoundStatus::Collecting(tally))) = (&mut round.slots, &round.status)
+            round.reply_boxes = Some(slots);
+        } else if let (Some(slots), Some(WaitingFor::Replies(tally))) =
+            (&mut round.reply_boxes, &round.waiting_for)
             && tally.counted.len() > 1
         {
-            *slots = tally.slots(slots.phase, &self.grants(&tally.exchange).voters);
+            *slots = tally.reply_boxes(slots.phase, &self.grants(&tally.messages).voters);
         }
     }
 
     /// The slots of the phase that a round has left, if the latest replies have filled them.
-    fn just_passed(&self, round: &Round) -> Option<Slots> {
-        let (phase, tally) = round.passed.as_ref()?;
+    fn just_passed(&self, round: &TrackedRound) -> Option<ReplyBoxes> {
+        let (phase, tally) = round.passed_phase.as_ref()?;
         let replies =
-            self.steps.iter().take_while(|step| self.is_reply_or_loss(step, &tally.exchange)).count();
+            self.steps.iter().take_while(|step| self.is_reply_or_loss(step, &tally.messages)).count();
         if replies == 0 {
             return None;
         }
 
-        let Grants { voters, ages } = self.grants(&tally.exchange);
-        let slots = tally.passed_slots(*phase, &voters)?;
-        let has_slot = |voter| slots.groups.iter().any(|group| group.filled.contains(voter));
+        let Grants { voters, ages } = self.grants(&tally.messages);
+        let slots = tally.passed_reply_boxes(*phase, &voters)?;
+        let has_slot = |voter| slots.groups.iter().any(|group| group.voters_in_reply_order.contains(voter));
         let is_new = voters.iter().zip(ages).any(|(voter, age)| age < replies && has_slot(voter));
         is_new.then_some(slots)
     }
 
-    fn is_reply_or_loss(&self, step: &Moment, exchange: &Exchange) -> bool {
+    fn is_reply_or_loss(&self, step: &Moment, exchange: &RoundMessages) -> bool {
         match self.delivered(step) {
             Some(message) => exchange.has_reply_type(message) || is_rejection(message),
             None => matches!(step.event, Event::Drop(_)),
         }
     }
 
-    fn grants(&self, exchange: &Exchange) -> Grants {
+    fn grants(&self, exchange: &RoundMessages) -> Grants {
         let since_crash =
             self.steps.iter().take_while(|step| step.event != Event::Crash(exchange.owner)).count();
 

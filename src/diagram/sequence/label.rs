@@ -2,7 +2,7 @@
 
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tile;
-use crate::model::text::{clip, plain};
+use crate::model::text::{clip, escape_controls};
 use crate::model::{AnyEnvelope, Datum, Event, UiText};
 use crate::protocol::news::has_misleading_term;
 use crate::session::describe;
@@ -29,8 +29,8 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
             UiText::plain("sequence.request").with("text", Tile::label(Some(command)))
         }
         Event::Read(_, key, _) => UiText::plain("sequence.read").with("text", key.clone()),
-        Event::Again(number, _) => UiText::plain("sequence.retry").with("number", *number),
-        Event::Fire(_, timer, _) => UiText::plain("sequence.timer").with("timer", timer.name),
+        Event::Retry(number, _) => UiText::plain("sequence.retry").with("number", *number),
+        Event::Timeout(_, timer, _) => UiText::plain("sequence.timer").with("timer", timer.name),
         _ => return String::new(),
     };
     clip(&catalog.format(&text), MAX_CHARS).into_owned()
@@ -40,8 +40,8 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
 pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> String {
     let Some(text) = catalog_label(message, catalog) else {
         // A protocol of another crate may have no labels.
-        let text = format!("{} {}", message.kind().paper, describe::contents(message));
-        return clip(&plain(text.trim_end()), MAX_CHARS).into_owned();
+        let text = format!("{} {}", message.kind().paper_name, describe::message_contents(message));
+        return clip(&escape_controls(text.trim_end()), MAX_CHARS).into_owned();
     };
 
     let mut label = clip(&text, MAX_CHARS).into_owned();
@@ -59,7 +59,7 @@ pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) ->
 /// The label that the catalog has for a message, if it has one.
 fn catalog_label(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> Option<String> {
     // The argument `kind` is the catalog key of the label. The catalog returns a missing key as its own text.
-    let mut values = about_message(message).values;
+    let mut values = about_message(message).arguments;
     let (_, key) = values.iter().find(|(name, _)| *name == "kind")?;
     let key = key.to_string();
     if catalog.get(&key) == key {

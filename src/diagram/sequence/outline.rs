@@ -57,7 +57,7 @@ impl Outline {
 
         // Walk back from the old end to the first moment that is on the new path.
         let mut shared = self.end;
-        while timeline.number(shared).is_none_or(|number| number > timeline.here()) {
+        while timeline.step_number_of(shared).is_none_or(|number| number > timeline.current_step_number()) {
             shared = history.moment(shared).map_or(START, |moment| moment.parent);
         }
 
@@ -68,13 +68,13 @@ impl Outline {
             span.last = span.last.min(last_shared_step);
         }
 
-        self.extend(&timeline, last_shared_step + 1..=timeline.here());
+        self.extend(&timeline, last_shared_step + 1..=timeline.current_step_number());
         last_shared_step
     }
 
     /// Appends these steps, which must follow the last one.
     fn extend(&mut self, timeline: &Timeline<'_>, steps: RangeInclusive<u64>) {
-        self.end = timeline.id(*steps.end()).unwrap_or(START);
+        self.end = timeline.moment_id(*steps.end()).unwrap_or(START);
         // Step 0 is the start, which has no row.
         for step in steps.filter(|step| *step > 0) {
             match self.spans.last_mut() {

@@ -1,11 +1,11 @@
 //! The result column of a sequence diagram: the account of a step in one line, with a clause for each action.
 //!
-//! An [`Account`] lists what a node did in one step, as *statements* such as "n2 grants its vote". This module joins
+//! An [`StepDescription`] lists what a node did in one step, as *statements* such as "n2 grants its vote". This module joins
 //! them, and adds whether the step has chosen a value or violated a guarantee.
 
 use super::outline::Span;
-use crate::account::event::{self, Obstacle};
-use crate::account::{Account, Form, Sentence, Weight};
+use crate::account::event::{self, DropCause};
+use crate::account::{Form, Sentence, StepDescription, Weight};
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
@@ -17,22 +17,22 @@ const LEADING_CLAUSES: usize = 3;
 const TRAILING_CLAUSES: usize = 2;
 
 /// The result of a step in a cluster with this many voters.
-pub(crate) fn of(account: &Account, voters: u8, form: Form, catalog: &MessageCatalog) -> String {
+pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog: &MessageCatalog) -> String {
     let mut text =
-        describe_event(account, catalog).unwrap_or_else(|| describe_actions(account, form, catalog));
+        describe_event(description, catalog).unwrap_or_else(|| describe_actions(description, form, catalog));
 
-    if let Some(count) = account.acceptances {
+    if let Some(count) = description.acceptances {
         let counted = UiText::plain("sequence.counted").with("text", text).with("count", count);
         text = catalog.format(&counted.with("all", usize::from(voters)));
     }
-    if let Some(chosen) = &account.chosen {
+    if let Some(chosen) = &description.chosen {
         let key = if chosen.is_known { "result.chosen" } else { "result.chosen-unknown" };
         let news = UiText { key: key.into(), ..chosen.statement.outcome(form).text };
         text = catalog.format(&news.with("text", text));
     }
 
     // Violations come first, because a narrow column loses the end of the text.
-    let violations = account.step.violations();
+    let violations = description.step.violations();
     if !violations.is_empty() {
         let names = violations.iter().map(|violation| catalog.get(&event::guarantee(violation)).to_string());
         let violated = UiText::plain("sequence.violated").with("names", join(names, ", "));
@@ -42,10 +42,10 @@ pub(crate) fn of(account: &Account, voters: u8, form: Form, catalog: &MessageCat
 }
 
 /// Whether a step is good or bad news.
-pub(super) fn tone(account: &Account) -> Tone {
-    if !account.step.violations().is_empty() || account.main().weight == Weight::Bug {
+pub(super) fn tone(description: &StepDescription) -> Tone {
+    if !description.step.violations().is_empty() || description.main().weight == Weight::Bug {
         Tone::Bad
-    } else if account.chosen.is_some() || !account.step.acknowledged().is_empty() {
+    } else if description.chosen.is_some() || !description.step.acknowledged().is_empty() {
         Tone::Good
     } else {
         Tone::Neutral
@@ -53,17 +53,17 @@ pub(super) fn tone(account: &Account) -> Tone {
 }
 
 /// What happened to the row's message or request, if no node acted. The message column already names it.
-fn describe_event(account: &Account, catalog: &MessageCatalog) -> Option<String> {
-    if account.main_actions().next().is_some() {
+fn describe_event(description: &StepDescription, catalog: &MessageCatalog) -> Option<String> {
+    if description.main_actions().next().is_some() {
         return None;
     }
 
-    let step = &account.step;
+    let step = &description.step;
     let key = match step.event {
-        Event::Drop(_) => match Obstacle::of(step) {
-            Some(Obstacle::ReceiverDown) => "sequence.dropped-down",
-            Some(Obstacle::LossyNetwork) => "sequence.dropped-at-random",
-            Some(Obstacle::LinkDown) => "sequence.dropped-cut",
+        Event::Drop(_) => match DropCause::of(step) {
+            Some(DropCause::ReceiverDown) => "sequence.dropped-down",
+            Some(DropCause::LossyNetwork) => "sequence.dropped-at-random",
+            Some(DropCause::LinkDown) => "sequence.dropped-cut",
             None => "sequence.dropped",
         },
         Event::Hold(_) => "sequence.delayed",
@@ -78,12 +78,12 @@ fn describe_event(account: &Account, catalog: &MessageCatalog) -> Option<String>
 }
 
 /// What the node did, in order.
-fn describe_actions(account: &Account, form: Form, catalog: &MessageCatalog) -> String {
+fn describe_actions(description: &StepDescription, form: Form, catalog: &MessageCatalog) -> String {
     let mut clauses: Vec<Sentence> =
-        account.statements().iter().map(|statement| statement.outcome(form)).collect();
+        description.statements().iter().map(|statement| statement.outcome(form)).collect();
     clauses.dedup_by(|next, previous| next.says_the_same(previous));
-    if !account.replies.is_empty() {
-        let replies = UiText::plain("sequence.replies").with("node", account.step.node);
+    if !description.replies.is_empty() {
+        let replies = UiText::plain("sequence.replies").with("node", description.step.node);
         clauses.push(Sentence::clause_of(replies, Weight::Success));
     }
 
@@ -140,7 +140,7 @@ impl<'a> Line<'a> {
 pub(super) fn of_fold(span: Span, timeline: &Timeline<'_>, catalog: &MessageCatalog) -> String {
     let mut unreached = NodeSet::default();
     for moment in (span.first..=span.last).filter_map(|step| timeline.moment(step)) {
-        if let (Event::Drop(_), Some(route)) = (&moment.event, moment.mark.route) {
+        if let (Event::Drop(_), Some(route)) = (&moment.event, moment.summary.route) {
             unreached.insert(route.to);
         }
     }

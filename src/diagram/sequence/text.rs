@@ -5,7 +5,7 @@ use super::lanes::{Lanes, Symbol};
 use crate::diagram::export::spelling::{ascii_punctuation, padded};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{width, wrap};
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 
 /// The blank columns between two columns of the table.
 const GAP: usize = 2;
@@ -32,7 +32,7 @@ fn column_width(table: &[TableLine], cell: impl Fn(&TableLine) -> &String) -> us
 }
 
 fn spell(text: &str, ascii: bool) -> String {
-    if ascii { ascii_punctuation(&plain(text)) } else { plain(text).into_owned() }
+    if ascii { ascii_punctuation(&escape_controls(text)) } else { escape_controls(text).into_owned() }
 }
 
 fn characters(symbols: &[Symbol], ascii: bool) -> String {

@@ -1,8 +1,8 @@
-//! Who has campaigned for each term along a [trail](super), and so which candidates are [rivals](Rival) at a step.
+//! Who has campaigned for each term along a [trail](super), and so which candidates are [rivals](RivalStatus) at a step.
 //! The picture gives each rival a color of its own, in place of their term's.
 
 use super::shown::TrailRow;
-use crate::model::overview::{Candidacy, Overview, Rival, Round, RoundKind};
+use crate::model::overview::{Candidacy, Overview, RivalStatus, RoundKind, TrackedRound};
 use crate::model::{Activity, Datum, Facts, MessageId, NodeId};
 use crate::protocol::news;
 use crate::sim::Step;
@@ -27,9 +27,9 @@ struct Milestone {
 
 impl Elections {
     pub(super) fn add(&mut self, step: &Step) {
-        let Some((before, after)) = &step.change else { return };
-        let has_won = after.activity() == Activity::Leads && before.activity() != Activity::Leads;
-        let has_begun = after.activity() == Activity::Asks && after.epoch > before.epoch;
+        let Some((before, after)) = &step.before_and_after else { return };
+        let has_won = after.activity() == Activity::Leading && before.activity() != Activity::Leading;
+        let has_begun = after.activity() == Activity::Campaigning && after.epoch > before.epoch;
 
         if (has_won || has_begun) && after.vote() == Some(Datum::Node(after.id)) {
             let milestone = Milestone { step: step.number, node: after.id, has_won };
@@ -45,7 +45,7 @@ impl Elections {
         }
     }
 
-    fn rival(&self, candidacy: Option<Candidacy>, step: u64) -> Option<Rival> {
+    fn rival(&self, candidacy: Option<Candidacy>, step: u64) -> Option<RivalStatus> {
         let Candidacy { term, node } = candidacy?;
         let mut past = self.by_term.get(&term)?.iter().take_while(|milestone| milestone.step <= step);
         let rank = past.clone().position(|milestone| milestone.node == node)?;
@@ -53,9 +53,9 @@ impl Elections {
         // With a bug, a term can have several winners.
         let mut wins = past.clone().filter(|milestone| milestone.has_won).peekable();
         if wins.peek().is_some() {
-            wins.all(|win| win.node != node).then_some(Rival::Beaten)
+            wins.all(|win| win.node != node).then_some(RivalStatus::Defeated)
         } else {
-            past.any(|milestone| milestone.node != node).then_some(Rival::Competing(rank))
+            past.any(|milestone| milestone.node != node).then_some(RivalStatus::Competing(rank))
         }
     }
 
@@ -72,8 +72,8 @@ impl Elections {
     /// Marks the rivals' cards and trackers, and the votes for them.
     pub fn mark_overview(&self, overview: &mut Overview, step: u64) {
         for row in &mut overview.table.rows {
-            for line in &mut row.body {
-                line.rival = self.rival(line.vote, step);
+            for line in &mut row.card_lines {
+                line.rival_status = self.rival(line.vote, step);
             }
         }
         for round in &mut overview.rounds {
@@ -81,17 +81,17 @@ impl Elections {
         }
     }
 
-    fn mark_round(&self, round: &mut Round, step: u64) {
-        let candidate = round.node.filter(|_| round.kind == RoundKind::Election);
+    fn mark_round(&self, round: &mut TrackedRound, step: u64) {
+        let candidate = round.owner.filter(|_| round.kind == RoundKind::Election);
         // The hue of an election is its term.
-        round.rival = self.rival(candidate.map(|node| Candidacy { term: round.hue, node }), step);
-        for variant in round.previous.iter_mut().chain(&mut round.own_view) {
+        round.rival_status = self.rival(candidate.map(|node| Candidacy { term: round.hue, node }), step);
+        for variant in round.previous.iter_mut().chain(&mut round.by_own_messages) {
             self.mark_round(variant, step);
         }
     }
 
     /// The messages in flight that belong to the election of a rival.
-    pub fn rivals_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, Rival> {
+    pub fn rivals_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, RivalStatus> {
         let messages = facts.messages.iter().map(|flight| flight.message());
         messages
             .filter_map(|message| Some((message.id(), self.rival(news::candidacy(message), facts.step)?)))

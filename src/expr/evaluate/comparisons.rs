@@ -70,7 +70,7 @@ impl<'a> Evaluation<'a> {
         } else if right.is_nothing() {
             Ok(Ordering::Greater)
         } else {
-            Err(Diagnostic::plain("error.order").with("one", brief(left)).with("other", brief(right)))
+            Err(Diagnostic::from_key("error.order").with("one", brief(left)).with("other", brief(right)))
         }
     }
 
@@ -84,7 +84,7 @@ impl<'a> Evaluation<'a> {
             self.spend(left.len().min(right.len()) / BULK_PER_UNIT).ok()?;
             return Some(left.cmp(right));
         }
-        if let (Some(left), Some(right)) = (left.whole(), right.whole()) {
+        if let (Some(left), Some(right)) = (left.as_integer(), right.as_integer()) {
             return Some(left.cmp(&right));
         }
         if let (Some(left), Some(right)) = (left.number(), right.number()) {
@@ -92,10 +92,10 @@ impl<'a> Evaluation<'a> {
         }
 
         match (left, right) {
-            (Value::Text(text), Value::Whole(_) | Value::Fraction(_)) => {
+            (Value::Text(text), Value::Integer(_) | Value::Float(_)) => {
                 self.try_compare(&self.number_beside(text, right)?, right)
             }
-            (Value::Whole(_) | Value::Fraction(_), Value::Text(text)) => {
+            (Value::Integer(_) | Value::Float(_), Value::Text(text)) => {
                 self.try_compare(left, &self.number_beside(text, left)?)
             }
             (Value::Ballot(_), _) | (_, Value::Ballot(_)) => Some(left.ballot()?.cmp(&right.ballot()?)),
@@ -150,6 +150,6 @@ impl<'a> Evaluation<'a> {
 
 /// The number that is printed as this text. `042` is a different value than `42`, so it spells none.
 fn spelled_number<'a>(text: &str) -> Option<Value<'a>> {
-    let number = text.parse().map(Value::Whole).or_else(|_| text.parse().map(Value::Fraction)).ok()?;
+    let number = text.parse().map(Value::Integer).or_else(|_| text.parse().map(Value::Float)).ok()?;
     (number.to_string() == text).then_some(number)
 }

@@ -31,14 +31,14 @@ impl<'a> Evaluation<'a> {
     ) -> Evaluated<'a> {
         if matches!(name, "int" | "round") {
             let to_whole = name == "int";
-            let digits = arguments.first().and_then(Value::whole).unwrap_or(0);
+            let digits = arguments.first().and_then(Value::as_integer).unwrap_or(0);
             return input.rounded(to_whole, digits).ok_or_else(|| unsuitable_input(name, &input));
         }
 
         // All other filters need a value that has items.
         let length = input.count().ok_or_else(|| unsuitable_input(name, &input))?;
         match name {
-            "length" => Ok(Value::Whole(length as i128)),
+            "length" => Ok(Value::Integer(length as i128)),
             "first" => Ok(input.item(FIRST)),
             "last" => Ok(input.item(LAST)),
             "items" => name_value_pairs(&input).ok_or_else(|| unsuitable_input(name, &input)),
@@ -191,7 +191,7 @@ fn name_value_pairs<'a>(record: &Value<'a>) -> Option<Value<'a>> {
 
 /// Adds up all items that are not `none`.
 fn sum<'a>(items: &[Value<'a>]) -> Evaluated<'a> {
-    let mut total = Value::Whole(0);
+    let mut total = Value::Integer(0);
     for item in items.iter().filter(|item| !item.is_nothing()) {
         total = arithmetic(&total, Arithmetic::Add, item).ok_or_else(|| unsuitable_input("sum", item))?;
     }
@@ -199,5 +199,5 @@ fn sum<'a>(items: &[Value<'a>]) -> Evaluated<'a> {
 }
 
 fn unsuitable_input(filter: &str, input: &Value<'_>) -> Diagnostic {
-    Diagnostic::word("error.filter-value", filter).with("value", brief(input))
+    Diagnostic::about_word("error.filter-value", filter).with("value", brief(input))
 }

@@ -7,10 +7,10 @@
 //! `UPDATE_GOLDENFILES=1 MUTANT_STEPS=100000 cargo test-full --lib mutants` renews the lists with a longer search.
 
 use crate::grader::levels::{self, TestSuite};
-use crate::grader::subject::Subject;
+use crate::grader::subject::ServerUnderTest;
 use crate::grader::tests::{AllCases, PROVIDED, PythonServer, has_python};
 use crate::grader::{cluster, runner};
-use crate::model::Program;
+use crate::model::ExternalProgram;
 use crate::what_if::Budget;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
@@ -52,7 +52,7 @@ impl Mutation {
         self.template.replace(&marker, &format!("{handlers}\n{marker}"))
     }
 
-    fn start(&self, handlers: &str) -> Arc<dyn Program> {
+    fn start(&self, handlers: &str) -> Arc<dyn ExternalProgram> {
         Arc::new(PythonServer::run(&self.server(handlers), "", Stdio::piped()))
     }
 
@@ -65,7 +65,7 @@ impl Mutation {
             if self.solved.get(index) == Some(&response) {
                 continue;
             }
-            let subject = subject.get_or_insert_with(|| Subject::new(&start));
+            let subject = subject.get_or_insert_with(|| ServerUnderTest::new(&start));
             if runner::run(self.suite, &self.all.cases[index..=index], subject).wrong.is_some() {
                 return true;
             }

@@ -40,14 +40,14 @@ fn asks_every_acceptor_in_time(sim: &mut dyn Simulation, step: &Step, _expected:
         if asked.is_empty() || asked == NodeSet::full(config.nodes) {
             return None;
         }
-        let retry = sim.apply(&Event::Fire(node, &RETRY, None), sim.time()).ok()?;
+        let retry = sim.apply(&Event::Timeout(node, &RETRY, None), sim.time()).ok()?;
         asked = asked.iter().chain(prepare_receivers(&retry)).collect();
     }
 
-    let never_asked = config.all().find(|peer| !asked.contains(*peer))?;
+    let never_asked = config.node_ids().find(|peer| !asked.contains(*peer))?;
     Some(violation(node, &rules::RETRY, "try.step.never-asks", &[("peer", never_asked.into())]))
 }
 
 fn prepare_receivers(step: &Step) -> impl Iterator<Item = NodeId> {
-    step.sent.iter().filter(|message| message.kind().trace == "prepare").map(|message| message.to())
+    step.sent.iter().filter(|message| message.kind().trace_name == "prepare").map(|message| message.to())
 }

@@ -82,9 +82,9 @@ pub(super) static SUITE: TestSuite = TestSuite {
 /// The specification lets a node lead or commit late, but it must do so by its next timeout. `step` is the
 /// server's step, `sim` the cluster after it, and `expected` synod's step. Returns why the server is wrong, if it is.
 fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &Step) -> Option<Reason> {
-    let (before, after) = step.change.as_ref()?;
-    let (_, expected) = expected.change.as_ref()?;
-    let [before, after, expected] = [before, after, expected].map(NodeFacts::of::<Raft>);
+    let (before, after) = step.before_and_after.as_ref()?;
+    let (_, expected) = expected.before_and_after.as_ref()?;
+    let [before, after, expected] = [before, after, expected].map(NodeFacts::state_as::<Raft>);
 
     let postponed_leading = after.role == Role::Candidate && expected.role == Role::Leader;
     if postponed_leading && after_timeout(sim, after.id, &ELECTION)?.role != Role::Leader {
@@ -105,8 +105,8 @@ fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &
 
 /// Fires a node's timer, and returns the node afterward.
 fn after_timeout(sim: &mut dyn Simulation, node: NodeId, timer: &'static Timer) -> Option<Raft> {
-    sim.apply(&Event::Fire(node, timer, None), sim.time()).ok()?;
-    Some(sim.node(node).of::<Raft>().clone())
+    sim.apply(&Event::Timeout(node, timer, None), sim.time()).ok()?;
+    Some(sim.node(node).state_as::<Raft>().clone())
 }
 
 /// Whether the event tests a follower's commitIndex.
@@ -117,7 +117,7 @@ fn tests_follower_commit(case: &ObservedStep<'_>) -> bool {
 /// Whether the candidate's log is shorter or older, so that a wrong comparison can be noticed.
 fn logs_matter(case: &ObservedStep<'_>) -> bool {
     let step = case.step;
-    let voter_log = step.change.as_ref().and_then(|(before, _)| before.log()).unwrap_or_default();
+    let voter_log = step.before_and_after.as_ref().and_then(|(before, _)| before.log()).unwrap_or_default();
 
     let is_shorter = message_number(step, "last_log_index") < voter_log.last_index();
     let is_older = message_number(step, "last_log_term") < voter_log.last_term();

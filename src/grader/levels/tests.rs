@@ -4,10 +4,10 @@ use crate::catalog::{Replay, TraceReader};
 use crate::conformance::spec::Risk;
 use crate::grader::cases::{self, TestCase};
 use crate::grader::recording::RecordingProgram;
-use crate::grader::subject::Subject;
+use crate::grader::subject::ServerUnderTest;
 use crate::grader::tests::{AllCases, CORRECT_RAFTS, PythonServer, WRONG_RAFTS, fixture, has_python};
 use crate::grader::{extra_fields, levels};
-use crate::model::{Program, Reason};
+use crate::model::{ExternalProgram, Reason};
 use crate::protocol::raft::{Raft, Role};
 use crate::sim::Step;
 use serde_json::{Value, json};
@@ -21,19 +21,19 @@ type Finding = Option<(&'static str, &'static str)>;
 const WITH_EXTRA_FIELDS: [&str; 4] = ["right-fast-backup", "right-echo", "right-leader-id", "hint-too-high"];
 
 fn finding(reason: Option<&Reason>) -> Finding {
-    reason.filter(|reason| reason.broken.is_some()).map(|reason| (reason.rule.name, reason.says))
+    reason.filter(|reason| reason.bug.is_some()).map(|reason| (reason.rule.name, reason.text_name))
 }
 
 /// What the judge finds in the exported trace of a step.
 fn judged(case: &TestCase, step: &Step) -> Finding {
     let before = &*case.situation.before;
-    let [header, mut line] = crate::trace::single(before, step);
+    let [header, mut line] = crate::trace::single_step_trace(before, step);
     // synod runs the timers of a learner's server.
     line.as_object_mut().unwrap().shift_remove("timers");
 
     // The state in a header does not name the leader, so a heartbeat does.
     let facts = before.node(step.node.unwrap());
-    let node: &Raft = facts.of();
+    let node: &Raft = facts.state_as();
     let mut lines = vec![header];
     if node.role == Role::Follower
         && let Some(leader) = node.leader
@@ -47,7 +47,7 @@ fn judged(case: &TestCase, step: &Step) -> Finding {
     lines.push(line);
 
     let lines: Vec<String> = lines.iter().map(Value::to_string).collect();
-    let recording = TraceReader::text("step", &lines.join("\n")).unwrap();
+    let recording = TraceReader::parse("step", &lines.join("\n")).unwrap();
     let last = Replay::new(&recording, *before.config()).last()?;
     if last.number != recording.steps().len() as u64 {
         return None;
@@ -57,12 +57,12 @@ fn judged(case: &TestCase, step: &Step) -> Finding {
 
 /// Whether a trace can show what `try` has found. It has no disk, compares no commands, and may leave work for later.
 fn is_in_trace(reason: &Reason, variant: &str) -> bool {
-    let is_about_commands = variant == "loses-command" && reason.says == "log";
-    Risk::of(reason) != Risk::Progress && reason.says != "not-persisted" && !is_about_commands
+    let is_about_commands = variant == "loses-command" && reason.text_name == "log";
+    Risk::of(reason) != Risk::Progress && reason.text_name != "not-persisted" && !is_about_commands
 }
 
 /// Lets a variant handle a case. Returns its step, unless the case does not apply.
-fn handled(case: &TestCase, variant: &str, subject: &Subject<'_>) -> Option<Step> {
+fn handled(case: &TestCase, variant: &str, subject: &ServerUnderTest<'_>) -> Option<Step> {
     let request: Value = serde_json::from_str(&case.request).unwrap();
     let mut added = None;
     if WITH_EXTRA_FIELDS.contains(&variant) && request["kind"] == "deliver" {
@@ -91,8 +91,8 @@ fn heavy_try_and_judge_agree_on_every_step() {
     let mut rules = BTreeSet::new();
     let mut differences = Vec::new();
     for variant in correct.chain(wrong) {
-        let start = || Arc::new(PythonServer::start("raft", &variant)) as Arc<dyn Program>;
-        let subject = Subject::new(&start);
+        let start = || Arc::new(PythonServer::start("raft", &variant)) as Arc<dyn ExternalProgram>;
+        let subject = ServerUnderTest::new(&start);
         for (index, (case, response)) in all.cases.iter().zip(all.responses(&source, &variant)).enumerate() {
             // Most variants give the same response to most cases.
             if !compared.insert((index, response.clone())) && !WITH_EXTRA_FIELDS.contains(&&*variant) {

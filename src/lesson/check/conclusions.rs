@@ -8,11 +8,11 @@
 //! claim is shown the author's run instead.
 
 use crate::expr::CompiledExpr;
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::format::{Lesson, Task, TaskKind};
-use crate::lesson::markup::Insert;
+use crate::lesson::markup::PlaceholderContent;
 use crate::lesson::playthrough::Playthrough;
-use crate::model::{Diagnostic, Facts, NOTHING};
+use crate::model::{ABSENT_TEXT, Diagnostic, Facts};
 use crate::sim::rng::Rng;
 use game::{Game, Move, Win};
 use std::collections::BTreeSet;
@@ -42,7 +42,7 @@ pub struct TestedConclusion {
     /// The number of solutions found that end in different states, not counting the author's.
     pub other_solutions: usize,
     /// One warning for each claim or value that fails in a solution.
-    pub warnings: Vec<Fault>,
+    pub warnings: Vec<LessonProblem>,
 }
 
 /// Tries up to this many variants of the solution of each task whose conclusion has a claim or a value.
@@ -89,7 +89,7 @@ fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
         }
     }
 
-    warnings.sort_by_key(Fault::position);
+    warnings.sort_by_key(LessonProblem::position);
     let other_solutions = solutions.len().saturating_sub(1);
     TestedConclusion { task: game.task.id.get_ref().clone(), other_solutions, warnings }
 }
@@ -131,16 +131,16 @@ fn statements(task: &Task) -> Vec<Statement<'_>> {
     let mut found = Vec::new();
     for (id, expr) in task.claims.iter().filter(|(id, _)| task.conclusion().cites_claim(id.get_ref())) {
         let claim = Some(id.get_ref().as_str());
-        found.push(Statement { claim, expression: expr.compiled(), written: &expr.written, offset: 0 });
+        found.push(Statement { claim, expression: expr.compiled(), written: &expr.source, offset: 0 });
     }
 
     if let Some((_, prose)) = task.conclusion().all().next() {
         for placeholder in prose.text.placeholders() {
-            let Insert::Value(expression) = &placeholder.insert else { continue };
+            let PlaceholderContent::Value(expression) = &placeholder.content else { continue };
             found.push(Statement {
                 claim: None,
                 expression,
-                written: &prose.written,
+                written: &prose.source,
                 offset: placeholder.at.start,
             });
         }
@@ -160,20 +160,20 @@ impl Statement<'_> {
     fn fails_in(&self, facts: &Facts) -> bool {
         match self.claim {
             Some(_) => !self.expression.holds(facts).unwrap_or(false),
-            None => self.expression.value(facts).ok().is_none_or(|value| value == NOTHING),
+            None => self.expression.value(facts).ok().is_none_or(|value| value == ABSENT_TEXT),
         }
     }
 
     /// The warning, with the commands of the run and the values that the expression has after them.
-    fn warning(&self, lesson: &Lesson, win: &Win) -> Fault {
+    fn warning(&self, lesson: &Lesson, win: &Win) -> LessonProblem {
         let message = match self.claim {
-            Some(id) => Diagnostic::word("check.conclusion-false", id),
-            None => Diagnostic::word("check.conclusion-value", self.expression.text().trim()),
+            Some(id) => Diagnostic::about_word("check.conclusion-false", id),
+            None => Diagnostic::about_word("check.conclusion-value", self.expression.text().trim()),
         };
 
         let mut evidence = win.commands();
         let values = self.expression.reasons(&win.facts);
         evidence.extend(values.iter().map(|(part, value)| format!("# {part} = {value}")));
-        Fault { evidence, ..lesson.file.fault_inside(self.written, self.offset, message) }
+        LessonProblem { evidence, ..lesson.file.problem_inside(self.written, self.offset, message) }
     }
 }

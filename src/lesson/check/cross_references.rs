@@ -1,6 +1,6 @@
 //! Checks between lessons: ids are unique, required lessons exist, and there are no cycles.
 
-use crate::lesson::{Lesson, file::Fault};
+use crate::lesson::{Lesson, file::LessonProblem};
 use crate::model::Diagnostic;
 use std::collections::BTreeSet;
 
@@ -9,7 +9,7 @@ const MAX_REQUIRED: usize = 100;
 
 /// A lesson file to check against the others.
 #[derive(Debug)]
-pub struct Checked<'a> {
+pub struct LessonToCheck<'a> {
     /// The file name, for error messages.
     pub name: &'a str,
     /// The lesson's id; for an invalid file, the text where the id should be.
@@ -19,15 +19,15 @@ pub struct Checked<'a> {
 }
 
 /// The cross-reference errors of each file in `checked`. `others` holds the ids of the remaining known lessons.
-pub fn prove(checked: &[Checked<'_>], others: &[&str]) -> Vec<Vec<Fault>> {
-    (0..checked.len()).map(|index| faults_of(index, checked, others)).collect()
+pub fn check(checked: &[LessonToCheck<'_>], others: &[&str]) -> Vec<Vec<LessonProblem>> {
+    (0..checked.len()).map(|index| problems_of(index, checked, others)).collect()
 }
 
 /// The errors of one file. An id that several files have is an error in all but the first.
-fn faults_of(index: usize, checked: &[Checked<'_>], others: &[&str]) -> Vec<Fault> {
+fn problems_of(index: usize, checked: &[LessonToCheck<'_>], others: &[&str]) -> Vec<LessonProblem> {
     let file = &checked[index];
     let Some(lesson) = file.lesson else { return Vec::new() };
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
 
     let owner = match checked[..index].iter().find(|earlier| earlier.id == file.id) {
         Some(earlier) => Some(earlier.name),
@@ -35,41 +35,43 @@ fn faults_of(index: usize, checked: &[Checked<'_>], others: &[&str]) -> Vec<Faul
         None => None,
     };
     if let Some(owner) = owner {
-        let error = Diagnostic::word("check.taken", file.id).with("file", String::from(owner));
-        faults.push(lesson.file.fault_inside(&lesson.id, 0, error));
+        let error = Diagnostic::about_word("check.taken", file.id).with("file", String::from(owner));
+        problems.push(lesson.file.problem_inside(&lesson.id, 0, error));
     }
 
-    let prerequisite_faults = lesson.requires.iter().filter_map(|required| {
+    let prerequisite_problems = lesson.requires.iter().filter_map(|required| {
         let error = prerequisite_error(required.get_ref(), file.id, checked, others)?;
-        Some(lesson.file.fault_inside(required, 0, error))
+        Some(lesson.file.problem_inside(required, 0, error))
     });
-    faults.extend(prerequisite_faults.take(MAX_REQUIRED));
-    faults
+    problems.extend(prerequisite_problems.take(MAX_REQUIRED));
+    problems
 }
 
 /// The error in a prerequisite, if it is unknown or forms a cycle.
 fn prerequisite_error(
     required: &str,
     lesson_id: &str,
-    checked: &[Checked<'_>],
+    checked: &[LessonToCheck<'_>],
     others: &[&str],
 ) -> Option<Diagnostic> {
     let known_ids = checked.iter().map(|file| file.id).chain(others.iter().copied());
     if !known_ids.clone().any(|id| id == required) {
         let candidates = known_ids.filter(|id| *id != lesson_id);
-        return Some(Diagnostic::word("check.requires", required).nearest(required, candidates));
+        return Some(
+            Diagnostic::about_word("check.requires", required).suggest_nearest(required, candidates),
+        );
     }
 
     let chain_back = prerequisite_chain(required, lesson_id, checked, &mut BTreeSet::new())?;
     let cycle = format!("{lesson_id} → {chain_back}");
-    Some(Diagnostic::word("check.requires-circle", required).with("right", cycle))
+    Some(Diagnostic::about_word("check.requires-circle", required).with("right", cycle))
 }
 
 /// The chain of prerequisites that leads from one lesson to another.
 fn prerequisite_chain<'a>(
     from: &'a str,
     to: &str,
-    checked: &[Checked<'a>],
+    checked: &[LessonToCheck<'a>],
     seen: &mut BTreeSet<&'a str>,
 ) -> Option<String> {
     if from == to {

@@ -15,7 +15,7 @@ const SENTENCES: RangeInclusive<usize> = 3..=5;
 pub(super) fn check_exam(checker: &mut Checker<'_>, playthrough: &Playthrough) {
     let Some(exam) = checker.lesson.exam() else { return };
     if !SENTENCES.contains(&exam.answer.len()) {
-        let question_span = exam.question.all().next().map_or(0..0, |(_, prose)| prose.written.span());
+        let question_span = exam.question.all().next().map_or(0..0, |(_, prose)| prose.source.span());
         checker.report(&question_span, UiText::plain("exam.count").with("count", exam.answer.len()));
     }
 
@@ -30,7 +30,7 @@ pub(super) fn check_exam(checker: &mut Checker<'_>, playthrough: &Playthrough) {
 fn check_rule(checker: &mut Checker<'_>, sentence: &Sentence, played_rules: &BTreeSet<&'static str>) {
     let Some((rule, written)) = &sentence.rule else { return };
     if !played_rules.contains(rule.name) {
-        let error = Diagnostic::unknown("exam.unplayed", rule.name, played_rules.iter().copied());
+        let error = Diagnostic::unknown_word("exam.unplayed", rule.name, played_rules.iter().copied());
         checker.report_inside(written, 0, error);
     }
 }
@@ -52,7 +52,7 @@ fn played_rules(playthrough: &Playthrough) -> BTreeSet<&'static str> {
     let history = playthrough.run.history();
     let mut reader = HistoryReader::new(history, 0);
 
-    let steps = (1..=history.len()).filter_map(|id| reader.read(history, id));
-    let reasons = steps.flat_map(|step| step.reasons).filter(|reason| !reason.is_secret());
+    let steps = (1..=history.len()).filter_map(|id| reader.move_to(history, id));
+    let reasons = steps.flat_map(|step| step.reasons).filter(|reason| !reason.is_redacted());
     reasons.map(|reason| reason.rule.name).collect()
 }

@@ -9,7 +9,7 @@ use crate::lesson::explore::{MAX_STATES, SLICE};
 use crate::lesson::format::{Goal, SpannedCommand, Task};
 use crate::lesson::playthrough::Playthrough;
 use crate::model::{Diagnostic, Event, UiText};
-use crate::search::{self, Bounds, Grain, Search};
+use crate::search::{self, Bounds, Granularity, Search};
 use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
 use std::sync::Arc;
@@ -33,7 +33,7 @@ pub(super) fn check_goal(checker: &mut Checker<'_>, playthrough: &mut Playthroug
     if let Some(events) = check_solution(checker, task, goal, playthrough) {
         check_par(checker, task, goal, playthrough, events);
     }
-    for commands in &goal.wrong {
+    for commands in &goal.wrong_solutions {
         check_wrong_solution(checker, commands, playthrough);
     }
 }
@@ -47,11 +47,11 @@ fn check_wrong_solution(
     match playthrough.try_solution(checker.lesson, commands) {
         Ok((_, attempt)) => {
             if let (Some(events), Some(first)) = (attempt.reached, commands.first()) {
-                let error = Diagnostic::plain("check.wrong-reaches").with("count", events);
-                checker.report_inside(&first.written, 0, error);
+                let error = Diagnostic::from_key("check.wrong-reaches").with("count", events);
+                checker.report_inside(&first.source, 0, error);
             }
         }
-        Err(fault) => checker.push(|_| fault),
+        Err(problem) => checker.push(|_| problem),
     }
 }
 
@@ -62,12 +62,12 @@ fn check_solution(
     goal: &Goal,
     playthrough: &mut Playthrough,
 ) -> Option<u64> {
-    let (run, attempt) = match playthrough.try_solution(checker.lesson, task.lines()) {
+    let (run, attempt) = match playthrough.try_solution(checker.lesson, task.commands()) {
         Ok(tried) => tried,
-        Err(fault) => {
+        Err(problem) => {
             // Do not report a failing command twice.
-            if checker.faults.iter().all(|known| known.line != fault.line) {
-                checker.push(|_| fault);
+            if checker.faults.iter().all(|known| known.line != problem.line) {
+                checker.push(|_| problem);
             }
             return None;
         }
@@ -75,7 +75,7 @@ fn check_solution(
 
     if attempt.reached.is_none() {
         let (expr, key) = match &goal.avoid {
-            Some(avoid) if attempt.spoiled => (avoid, "check.solution-spoiled"),
+            Some(avoid) if attempt.is_lost => (avoid, "check.solution-spoiled"),
             _ => (&goal.reach, "check.solution-fails"),
         };
         checker.report_expr(expr, &Arc::new(run.facts()), UiText::plain(key));
@@ -86,8 +86,8 @@ fn check_solution(
 /// Checks that the par is the number of `events` in the solution and, if the goal claims so, that none is shorter.
 fn check_par(checker: &mut Checker<'_>, task: &Task, goal: &Goal, playthrough: &Playthrough, events: u64) {
     let Some(par) = &goal.par else {
-        let error = Diagnostic::plain("check.par-missing").with("count", events);
-        return checker.report_inside(&goal.reach.written, 0, error);
+        let error = Diagnostic::from_key("check.par-missing").with("count", events);
+        return checker.report_inside(&goal.reach.source, 0, error);
     };
     if *par.get_ref() != events {
         let message = UiText::plain("check.par").with("word", *par.get_ref()).with("count", events);
@@ -145,11 +145,11 @@ fn search_to_end(
 fn bounds_for_solution(from: &dyn Simulation, task: &Task, events: u64) -> Bounds {
     let defaults = search::ask_proposers(search::default_bounds(from.profile()), from.config());
 
-    let mut requested_nodes = defaults.asked;
+    let mut requested_nodes = defaults.request_targets;
     let mut requests: u64 = 0;
     let mut crashes: u64 = 0;
-    for command in task.lines() {
-        match command.line {
+    for command in task.commands() {
+        match command.command {
             ScriptCommand::Event(Event::Request(node, _)) => {
                 requested_nodes.insert(node);
                 requests += 1;
@@ -160,14 +160,14 @@ fn bounds_for_solution(from: &dyn Simulation, task: &Task, events: u64) -> Bound
     }
 
     Bounds {
-        grain: Grain::Message,
-        asked: requested_nodes,
-        requests: Some(requests.min(Bounds::MOST)),
-        crashes: Some(crashes.clamp(1, Bounds::MOST)),
+        granularity: Granularity::Message,
+        request_targets: requested_nodes,
+        requests: Some(requests.min(Bounds::MAX_COUNT)),
+        crashes: Some(crashes.clamp(1, Bounds::MAX_COUNT)),
         heartbeats: Some(2),
         timeouts: None,
         // There is no limit on terms or rounds.
-        height: None,
+        max_epoch: None,
         depth: Some(events),
         states: Some(MAX_STATES),
         ..defaults

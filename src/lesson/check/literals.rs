@@ -6,7 +6,7 @@
 
 use crate::expr::CompiledExpr;
 use crate::lesson::format::Lesson;
-use crate::model::{Diagnostic, NodeId, majority};
+use crate::model::{Diagnostic, NodeId, majority_size};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -22,16 +22,16 @@ impl Literals {
     pub(super) fn of(lesson: &Lesson) -> Literals {
         let sizes = size_phrases(lesson.setup.config.nodes);
         let mut literals = Literals { numbers: BTreeSet::new(), words: BTreeSet::new(), sizes };
-        for command in lesson.lines() {
-            literals.add_numbers(command.written.get_ref());
-            literals.add_words(command.written.get_ref());
+        for command in lesson.commands() {
+            literals.add_numbers(command.source.get_ref());
+            literals.add_words(command.source.get_ref());
         }
         for setting in lesson.measures().flat_map(|measure| &measure.vary) {
             literals.add_numbers(setting.get_ref());
         }
         if let Some(goal) = lesson.goal() {
-            for command in goal.wrong.iter().flatten() {
-                literals.add_words(command.written.get_ref());
+            for command in goal.wrong_solutions.iter().flatten() {
+                literals.add_words(command.source.get_ref());
             }
         }
         literals
@@ -71,13 +71,13 @@ impl Literals {
         let (column, word) =
             literals.find(|(_, word)| !is_number_or_ballot(word) && !self.words.contains(word))?;
 
-        let error = Diagnostic::word("check.string", word).at(*column);
-        Some(error.nearest(word, self.words.iter().map(String::as_str)))
+        let error = Diagnostic::about_word("check.string", word).at_column(*column);
+        Some(error.suggest_nearest(word, self.words.iter().map(String::as_str)))
     }
 }
 
 fn size_phrases(nodes: u8) -> Vec<String> {
-    let majority = majority(nodes.into());
+    let majority = majority_size(nodes.into());
     let mut phrases = vec![format!("{majority} of {nodes}"), format!("{majority} of the {nodes}")];
     phrases.extend([" nodes", " servers", "-node", " 个节点"].map(|noun| format!("{nodes}{noun}")));
     phrases.extend(["need ", "needs ", "majority of ", "需要 "].map(|words| format!("{words}{majority}")));

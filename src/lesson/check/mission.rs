@@ -26,10 +26,11 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
     let task = &lesson.tasks[index];
     let (Some(mission), Some(first_goal)) = (lesson.mission(index), task.expect.first()) else { return };
     let begin = &playthrough.played_tasks()[index].begin;
-    let new_run = || playthrough.run.past(begin.moment);
+    let new_run = || playthrough.run.copy_until(begin.moment);
 
     check_widths(checker, mission, &begin.facts);
-    let can_be_replayed = !begin.facts.broken.is_empty() && lesson.replayed_mission(index + 1).is_some();
+    let can_be_replayed =
+        !begin.facts.injected_bugs.is_empty() && lesson.replayed_mission(index + 1).is_some();
     if mission.is_replayed && !can_be_replayed {
         checker.report(&task.id.span(), UiText::plain("mission.no-replay"));
     }
@@ -63,7 +64,7 @@ fn check_width(checker: &mut Checker<'_>, text: &Translated<Prose>, most: usize,
         let columns = width(&plain(&blocks).join(" "));
         if columns > most {
             let message = UiText::plain("mission.goal-wide").with("count", columns).with("most", most);
-            checker.report(&prose.written.span(), message);
+            checker.report(&prose.source.span(), message);
         }
     }
 }
@@ -73,24 +74,25 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
     let lesson = checker.lesson;
     let task = &lesson.tasks[index];
 
-    for SpannedCommand { line, written } in task.lines() {
+    for SpannedCommand { command, source } in task.commands() {
         // The learner's run numbers its steps differently from the lesson's.
-        if matches!(line, ScriptCommand::Goto(_)) || lesson.allows(index, line).is_err() {
+        if matches!(command, ScriptCommand::Goto(_)) || lesson.allows(index, command).is_err() {
             return checker
-                .report(&written.span(), UiText::plain("mission.verb").with("word", verb_of(line)));
+                .report(&source.span(), UiText::plain("mission.verb").with("word", verb_of(command)));
         }
 
         let earlier = progress.clone();
         let facts_before = Arc::new(run.facts());
-        if let Err(stop) = run.run(line.clone(), &mut |_| {}) {
-            return checker.push(|lesson| lesson.file.stopped(written, stop));
+        if let Err(stop) = run.run(command.clone(), &mut |_| {}) {
+            return checker.push(|lesson| lesson.file.stopped(source, stop));
         }
         if progress.is_before_start(&run) {
-            return checker.report(&written.span(), UiText::plain("mission.back-too-far"));
+            return checker.report(&source.span(), UiText::plain("mission.back-too-far"));
         }
         progress.follow(&run, &task.expect);
 
-        let has_reached_goal = progress.reached > earlier.reached && !matches!(line, ScriptCommand::Back(_));
+        let has_reached_goal =
+            progress.reached > earlier.reached && !matches!(command, ScriptCommand::Back(_));
         if has_reached_goal && let Some(miss) = earlier.miss(&facts_before) {
             return checker.report_expr(&miss.when, &facts_before, UiText::plain("mission.not-missed"));
         }
@@ -125,5 +127,5 @@ fn take_step(run: &mut Session) -> bool {
 
 fn play_phase(run: &mut Session) -> bool {
     let plan = run.plan_phase(0);
-    run.play(&plan).is_ok() && plan.phase.is_some()
+    run.apply_plan(&plan).is_ok() && plan.phase_start.is_some()
 }

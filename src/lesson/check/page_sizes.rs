@@ -40,7 +40,7 @@ fn check_layout(
             continue;
         }
 
-        let span = text.get(language).map_or(id.span(), |prose| prose.written.span());
+        let span = text.get(language).map_or(id.span(), |prose| prose.source.span());
         let message = UiText::plain("check.page-long").with("count", overflow_rows);
         checker.report(&span, message.with("language", language.code().to_string()));
     }

@@ -13,9 +13,9 @@ use crate::expr::CompiledExpr;
 use crate::i18n::Language;
 use crate::lesson::file::Mission;
 use crate::lesson::format::{Claims, Lesson, Prose, Source, Task, Translated};
-use crate::lesson::markup::{Insert, Reference, all_keys, key};
+use crate::lesson::markup::{PlaceholderContent, Reference, all_keys, key};
 use crate::lesson::playthrough::{Checkpoint, PlayedTask, Playthrough};
-use crate::model::{Diagnostic, Facts, NOTHING, UiText};
+use crate::model::{ABSENT_TEXT, Diagnostic, Facts, UiText};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -101,7 +101,7 @@ pub(super) fn check_texts(checker: &mut Checker<'_>, playthrough: &Playthrough) 
 
     for Source { id, .. } in &checker.lesson.sources {
         if !cited_sources.contains(id.get_ref()) {
-            checker.report_inside(id, 0, Diagnostic::word("check.source-unused", id.get_ref()));
+            checker.report_inside(id, 0, Diagnostic::about_word("check.source-unused", id.get_ref()));
         }
     }
 }
@@ -147,7 +147,7 @@ fn check_unproved(
     }
 
     for Finding { offset, message } in findings {
-        checker.report_inside(&prose.written, offset, Diagnostic::new(message));
+        checker.report_inside(&prose.source, offset, Diagnostic::new(message));
     }
 }
 
@@ -160,7 +160,7 @@ fn is_claimed(prose: &Prose, offset: usize, claims: &Claims) -> bool {
     };
     let Some((_, claim)) = claims.iter().find(|(id, _)| *id.get_ref() == reference.id) else { return false };
 
-    let expression = claim.written.get_ref();
+    let expression = claim.source.get_ref();
     numbers(expression).any(|range| Some(&expression[range]) == number)
 }
 
@@ -189,7 +189,7 @@ fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>
     }
 
     for explore in &lesson.explores {
-        let start = playthrough.since(explore.from, lesson);
+        let start = playthrough.start_of(explore.from, lesson);
         scopes.push(Scope { claims: NO_CLAIMS, passages: vec![Passage::prompt(&explore.text, start)] });
     }
     scopes
@@ -218,7 +218,7 @@ fn task_passages<'a>(task: &'a Task, played: Option<&'a PlayedTask>) -> Vec<Pass
             .iter()
             .map(|option| Passage::new(PassageKind::Choice, option.text.all().collect(), begin)),
     );
-    for texts in by_position(&task.aims).chain(by_position(&task.hints)) {
+    for texts in by_position(&task.condition_texts).chain(by_position(&task.hints)) {
         passages.push(Passage::new(PassageKind::Prompt, texts, begin));
     }
 
@@ -259,7 +259,7 @@ fn check_translations(checker: &mut Checker<'_>, passage: &Passage<'_>) {
     for language in &checker.lesson.languages {
         if !passage.texts.iter().any(|(known, prose)| known == language && !prose.text.is_empty()) {
             let message = UiText::plain("check.no-language").with("language", language.code().to_string());
-            checker.report(&original.written.span(), message);
+            checker.report(&original.source.span(), message);
         }
     }
 
@@ -304,7 +304,7 @@ fn compare_translations(checker: &mut Checker<'_>, original: &Translation<'_>, t
             .with("language", lacking.language.code().to_string())
             .with("most", in_original.max(in_translated))
             .with("count", in_original.min(in_translated));
-        checker.report(&lacking.prose.written.span(), message);
+        checker.report(&lacking.prose.source.span(), message);
     }
 }
 
@@ -320,14 +320,14 @@ fn invariant_parts(prose: &Prose) -> Vec<String> {
     }
 
     for placeholder in prose.text.placeholders() {
-        parts.push(match &placeholder.insert {
-            Insert::Key(name) => format!("key(\"{name}\")"),
-            Insert::Number(name) => name.clone(),
-            Insert::Timeline { with_order: true } => "timeline('order')".into(),
-            Insert::Timeline { with_order: false } => "timeline()".into(),
-            Insert::Label(key) => key.replace("message.", "label "),
+        parts.push(match &placeholder.content {
+            PlaceholderContent::Key(name) => format!("key(\"{name}\")"),
+            PlaceholderContent::Number(name) => name.clone(),
+            PlaceholderContent::Timeline { with_order: true } => "timeline('order')".into(),
+            PlaceholderContent::Timeline { with_order: false } => "timeline()".into(),
+            PlaceholderContent::Label(key) => key.replace("message.", "label "),
             // The strings in an expression, such as the word that joins a list, depend on the language.
-            Insert::Value(compiled) => without_strings(compiled.text()),
+            PlaceholderContent::Value(compiled) => without_strings(compiled.text()),
         });
     }
     parts
@@ -346,19 +346,19 @@ fn without_strings(expression: &str) -> String {
 /// Checks that each value can be computed and that each named key and label exists.
 fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Arc<Facts>>) {
     for placeholder in prose.text.placeholders() {
-        if let Some(error) = placeholder_error(&placeholder.insert, facts) {
-            checker.report_inside(&prose.written, placeholder.at.start, error);
+        if let Some(error) = placeholder_error(&placeholder.content, facts) {
+            checker.report_inside(&prose.source, placeholder.at.start, error);
         }
     }
 }
 
-fn placeholder_error(insert: &Insert, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
+fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
     match insert {
-        Insert::Key(name) if key(name).is_none() => {
-            Some(Diagnostic::unknown("check.key", name, all_keys().map(|(name, _)| *name)))
+        PlaceholderContent::Key(name) if key(name).is_none() => {
+            Some(Diagnostic::unknown_word("check.key", name, all_keys().map(|(name, _)| *name)))
         }
-        Insert::Label(key) if !labels().any(|known| known == *key) => Some(unknown_label(key)),
-        Insert::Value(compiled) => value_error(compiled, facts),
+        PlaceholderContent::Label(key) if !labels().any(|known| known == *key) => Some(unknown_label(key)),
+        PlaceholderContent::Value(compiled) => value_error(compiled, facts),
         _ => None,
     }
 }
@@ -366,11 +366,11 @@ fn placeholder_error(insert: &Insert, facts: Option<&Arc<Facts>>) -> Option<Diag
 /// The error in a value that is a constant, cannot be computed in this state, or is missing from a measurement.
 fn value_error(compiled: &CompiledExpr, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
     if !depends_on_run(compiled) {
-        return Some(Diagnostic::word("check.value-empty", compiled.text()));
+        return Some(Diagnostic::about_word("check.value-empty", compiled.text()));
     }
     match compiled.value(facts?) {
-        Ok(value) if value == NOTHING && compiled.names().contains("measured") => {
-            Some(Diagnostic::word("check.measured", compiled.text()))
+        Ok(value) if value == ABSENT_TEXT && compiled.names().contains("measured") => {
+            Some(Diagnostic::about_word("check.measured", compiled.text()))
         }
         Ok(_) => None,
         Err(error) => Some(error),
@@ -381,7 +381,11 @@ fn value_error(compiled: &CompiledExpr, facts: Option<&Arc<Facts>>) -> Option<Di
 fn unknown_label(key: &str) -> Diagnostic {
     let (prefix, name) = key.rsplit_once('.').unwrap_or_default();
     let siblings: Vec<String> = labels().filter(|label| label.starts_with(prefix)).collect();
-    Diagnostic::unknown("check.label", name, siblings.iter().filter_map(|label| label.rsplit('.').next()))
+    Diagnostic::unknown_word(
+        "check.label",
+        name,
+        siblings.iter().filter_map(|label| label.rsplit('.').next()),
+    )
 }
 
 /// The catalog keys of the message labels that have no parameters.
@@ -395,11 +399,11 @@ fn labels() -> impl Iterator<Item = String> {
 /// Checks that a text does not reveal the secret injected bug.
 fn check_secret(checker: &mut Checker<'_>, prose: &Prose) {
     let setup = &checker.lesson.setup;
-    if setup.config.secret
-        && let Some(bug) = setup.broken.first()
+    if setup.config.hides_bugs
+        && let Some(bug) = setup.injected_bugs.first()
         && let Some(at) = prose.text.source().find(bug.name)
     {
-        checker.report_inside(&prose.written, at, Diagnostic::word("check.secret-told", bug.name));
+        checker.report_inside(&prose.source, at, Diagnostic::about_word("check.secret-told", bug.name));
     }
 }
 
@@ -413,7 +417,7 @@ fn check_reference(checker: &mut Checker<'_>, prose: &Prose, reference: &Referen
         ("check.claim", ids.map(|id| id.get_ref().as_str()).chain([OK]).collect())
     };
     if !known.contains(&reference.id.as_str()) {
-        let error = Diagnostic::word(key, &reference.id);
-        checker.report_inside(&prose.written, reference.at.start, error.nearest(&reference.id, known));
+        let error = Diagnostic::about_word(key, &reference.id);
+        checker.report_inside(&prose.source, reference.at.start, error.suggest_nearest(&reference.id, known));
     }
 }

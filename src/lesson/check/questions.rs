@@ -1,6 +1,6 @@
 //! Warns when a question may depend on something that is not on its screen.
 
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::format::{Lesson, TaskKind};
 use crate::lesson::runner::Runner;
 use crate::model::{Facts, UiText};
@@ -9,7 +9,7 @@ use crate::model::{Facts, UiText};
 const USUAL_SCREEN: (u16, u16) = (80, 24);
 
 /// The warnings about the task at whose first page the runner is.
-pub(super) fn warnings(runner: &mut Runner) -> Vec<Fault> {
+pub(super) fn warnings(runner: &mut Runner) -> Vec<LessonProblem> {
     let lesson = runner.lesson().clone();
     let index = runner.position().task;
     let task = &lesson.tasks[index];
@@ -31,7 +31,7 @@ pub(super) fn warnings(runner: &mut Runner) -> Vec<Fault> {
     }
     runner.language = own_language;
 
-    warnings.into_iter().map(|warning| lesson.file.say(&task.id.span(), warning)).collect()
+    warnings.into_iter().map(|warning| lesson.file.error_at(&task.id.span(), warning)).collect()
 }
 
 /// Whether the task before this one has labels of its own, and this one shows the same state without any.

@@ -8,7 +8,7 @@ use super::{Checker, CompletedSearch};
 use crate::lesson::explore::{bound, numbers, run_search};
 use crate::lesson::format::{Explore, SearchProperty};
 use crate::lesson::playthrough::Playthrough;
-use crate::lesson::{file::Fault, markup::Insert};
+use crate::lesson::{file::LessonProblem, markup::PlaceholderContent};
 use crate::model::{Diagnostic, UiText, text::join};
 use crate::search::Search;
 use crate::sim::script::ScriptCommand;
@@ -27,7 +27,7 @@ pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthroug
             continue;
         }
 
-        let Some(checkpoint) = playthrough.since(explore.from, checker.lesson) else { continue };
+        let Some(checkpoint) = playthrough.start_of(explore.from, checker.lesson) else { continue };
         let start = playthrough.cluster_at(checkpoint.moment);
         match run_search(explore, &*start, checker.threads, states_left) {
             Ok((search, is_proved)) => {
@@ -57,18 +57,21 @@ fn record_result(checker: &mut Checker<'_>, explore: &Explore, search: &Search, 
         (Some(false), SearchProperty::DeadEnd) => "check.explore-alive",
     };
 
-    let counterexample = search.lines();
-    let error = Diagnostic::plain(error_key)
+    let counterexample = search.commands();
+    let error = Diagnostic::from_key(error_key)
         .with("states", states)
         .with("count", counterexample.len())
         .with("bounds", bounds);
     let evidence = counterexample.iter().take(MAX_SHOWN_COMMANDS).map(ScriptCommand::to_string).collect();
-    checker.push(|lesson| Fault { evidence, ..lesson.file.fault_inside(error_location(explore), 0, error) });
+    checker.push(|lesson| LessonProblem {
+        evidence,
+        ..lesson.file.problem_inside(error_location(explore), 0, error)
+    });
 }
 
 /// What an error about a search points at: its expression, or its id if it has none.
 fn error_location(explore: &Explore) -> &Spanned<String> {
-    explore.expression().map_or(&explore.id, |expr| &expr.written)
+    explore.expression().map_or(&explore.id, |expr| &expr.source)
 }
 
 /// Checks that the text of a search states the number of states and at least one bound, and mentions no bound that is
@@ -78,7 +81,7 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
     let mut has_bound = false;
     for (_, prose) in explore.text.all() {
         for placeholder in prose.text.placeholders() {
-            let Insert::Number(name) = &placeholder.insert else { continue };
+            let PlaceholderContent::Number(name) = &placeholder.content else { continue };
             if name == "states" {
                 has_states = true;
                 continue;
@@ -87,8 +90,8 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
             // A search always has a depth, even without a bound on it.
             has_bound = true;
             if name != "depth" && bound(&explore.bounds, name).is_none() {
-                let error = Diagnostic::word("check.explore-any", name);
-                checker.report_inside(&prose.written, placeholder.at.start, error);
+                let error = Diagnostic::about_word("check.explore-any", name);
+                checker.report_inside(&prose.source, placeholder.at.start, error);
             }
         }
     }
@@ -101,5 +104,5 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
     let names = numbers(checker.lesson.setup.profile());
     let bounded = names.filter(|name| *name != "states" && bound(&explore.bounds, name).is_some());
     let message = UiText::plain("check.explore-numbers").with("right", join(bounded, ", "));
-    checker.report(&first.written.span(), message);
+    checker.report(&first.source.span(), message);
 }

@@ -75,11 +75,15 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
         [] => checker.report(&task.id.span(), UiText::plain("check.none-true").with("right", ids(&wrong))),
         [correct] => {
             if !correct.why.is_empty() {
-                let error = Diagnostic::word("check.why-true", correct.id.get_ref());
+                let error = Diagnostic::about_word("check.why-true", correct.id.get_ref());
                 checker.report_inside(&correct.id, 0, error);
             }
             for option in wrong.iter().filter(|option| option.why.is_empty()) {
-                checker.report_inside(&option.id, 0, Diagnostic::word("check.no-why", option.id.get_ref()));
+                checker.report_inside(
+                    &option.id,
+                    0,
+                    Diagnostic::about_word("check.no-why", option.id.get_ref()),
+                );
             }
         }
         [.., last] => {
@@ -99,7 +103,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
     let lesson = checker.lesson;
     let task = &lesson.tasks[index];
     let Some(first_condition) = task.expect.first() else { return };
-    let descriptions = &task.aims;
+    let descriptions = &task.condition_texts;
     if descriptions.is_empty() {
         checker.report(&task.id.span(), UiText::plain("check.no-aim"));
     }
@@ -142,9 +146,9 @@ fn check_allow(checker: &mut Checker<'_>, index: usize) {
     if lesson.listed_verbs(index).is_empty() {
         return;
     }
-    for command in lesson.tasks[index].lines() {
-        if let Err(refusal) = lesson.allows(index, &command.line) {
-            checker.report(&command.written.span(), refusal);
+    for command in lesson.tasks[index].commands() {
+        if let Err(refusal) = lesson.allows(index, &command.command) {
+            checker.report(&command.source.span(), refusal);
         }
     }
 }
@@ -158,11 +162,11 @@ fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, pla
     }
 
     let history = playthrough.run.history();
-    let (fork, path) = history.route(played.begin.moment, played.end().moment);
+    let (fork, path) = history.path_between(played.begin.moment, played.end().moment);
     let mut reader = HistoryReader::new(history, fork);
     for moment in path {
-        reader.read(history, moment);
-        let facts = Arc::new(reader.sim().facts());
+        reader.move_to(history, moment);
+        let facts = Arc::new(reader.cluster().facts());
         if avoid.is_true(&facts) {
             return checker.report_expr(avoid, &facts, UiText::plain("check.solution-spoiled"));
         }
@@ -201,13 +205,13 @@ fn step_key_solves(
 /// The first of the replies that can arrive, or else the oldest message in flight that can.
 fn next_deliverable(replies: &[Arc<dyn AnyEnvelope>], facts: &Facts) -> Option<MessageId> {
     for reply in replies {
-        if facts.arrives(reply.from(), reply.to()) {
+        if facts.can_deliver(reply.from(), reply.to()) {
             return Some(reply.id());
         }
     }
     for flight in &facts.messages {
         let message = flight.message();
-        if !flight.held && facts.arrives(message.from(), message.to()) {
+        if !flight.held && facts.can_deliver(message.from(), message.to()) {
             return Some(message.id());
         }
     }
@@ -218,14 +222,14 @@ fn next_deliverable(replies: &[Arc<dyn AnyEnvelope>], facts: &Facts) -> Option<M
 fn check_unexplained_change(checker: &mut Checker<'_>, task_index: usize, task: &Task, played: &PlayedTask) {
     let show = checker.lesson.show(task_index);
     for (index, (beat, checkpoint)) in task.beats.iter().zip(played.after_beats()).enumerate() {
-        let Some(first_command) = beat.lines.first() else { continue };
+        let Some(first_command) = beat.commands.first() else { continue };
         if !beat.explanation().is_empty() {
             continue;
         }
 
         let before = Diagram::of(&played.before(index).facts, show);
         if !Diagram::of(&checkpoint.facts, show).same_state_as(&before) {
-            checker.report(&first_command.written.span(), UiText::plain("check.silent"));
+            checker.report(&first_command.source.span(), UiText::plain("check.silent"));
         }
     }
 }
@@ -238,8 +242,8 @@ fn check_excerpts(checker: &mut Checker<'_>, playthrough: &Playthrough) {
     for quote in quotes {
         let is_first_use = seen.insert(quote.excerpt.name);
         if is_first_use && quote.excerpt.can_run() && !is_executed(quote.excerpt, playthrough) {
-            let error = Diagnostic::word("check.article-unmarked", quote.excerpt.name);
-            checker.report_inside(&quote.written, 0, error);
+            let error = Diagnostic::about_word("check.article-unmarked", quote.excerpt.name);
+            checker.report_inside(&quote.source, 0, error);
         }
     }
 }
@@ -248,8 +252,8 @@ fn is_executed(excerpt: &Excerpt, playthrough: &Playthrough) -> bool {
     let history = playthrough.run.history();
     let mut reader = HistoryReader::new(history, 0);
     for moment in 1..=history.len() {
-        let Some(step) = reader.read(history, moment) else { continue };
-        let enabled_bugs = reader.sim().facts().broken;
+        let Some(step) = reader.move_to(history, moment) else { continue };
+        let enabled_bugs = reader.cluster().facts().injected_bugs;
         if !excerpt.executed_lines(&step.reasons, &enabled_bugs).is_empty() {
             return true;
         }

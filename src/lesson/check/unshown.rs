@@ -7,7 +7,7 @@
 use crate::diagram::areas::Area;
 use crate::diagram::board::layout::Fit;
 use crate::i18n::MessageCatalog;
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::format::{Beat, Lesson, Prose, Task, TaskKind, Translated};
 use crate::lesson::markup::Text;
 use crate::lesson::playthrough::Playthrough;
@@ -43,7 +43,7 @@ impl Part {
     }
 
     fn warning(self) -> Diagnostic {
-        Diagnostic::plain(match self {
+        Diagnostic::from_key(match self {
             Part::Column => "unshown.column",
             Part::Timer => "unshown.timer",
             Part::Timeline => "unshown.timeline",
@@ -54,7 +54,7 @@ impl Part {
 }
 
 /// The warnings about a lesson, in file order. A lesson that cannot be played has none.
-pub fn warnings(lesson: &Arc<Lesson>) -> Vec<Fault> {
+pub fn warnings(lesson: &Arc<Lesson>) -> Vec<LessonProblem> {
     let Ok((playthrough, None)) = Playthrough::play(lesson) else { return Vec::new() };
     let mut warnings = super::isolate::warnings(lesson, &playthrough);
     warnings.extend(lesson.format_warning());
@@ -68,12 +68,12 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<Fault> {
         for (language, prose) in texts {
             for part in Part::ALL {
                 if let Some(byte) = first_unshown_mention(&runner, prose, part, language.catalog()) {
-                    warnings.push(lesson.file.fault_inside(&prose.written, byte, part.warning()));
+                    warnings.push(lesson.file.problem_inside(&prose.source, byte, part.warning()));
                 }
             }
         }
     }
-    warnings.sort_by_key(Fault::position);
+    warnings.sort_by_key(LessonProblem::position);
     warnings
 }
 

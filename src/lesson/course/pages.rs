@@ -2,13 +2,13 @@
 
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::Block;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 
 /// The text above the choice between the parts.
 pub(crate) fn choice(catalog: &MessageCatalog) -> Vec<SheetItem> {
     vec![
-        SheetItem::plain(Tone::Say, catalog.get("course.choose")),
-        SheetItem::plain(Tone::Tell, catalog.get("course.about-choice")),
+        SheetItem::plain(TextRole::Important, catalog.get("course.choose")),
+        SheetItem::plain(TextRole::Explanation, catalog.get("course.about-choice")),
     ]
 }
 
@@ -22,8 +22,8 @@ pub(crate) fn closing(completion: String, catalog: &MessageCatalog) -> Vec<Sheet
     }
 
     vec![
-        SheetItem::plain(Tone::Say, completion),
-        SheetItem::plain(Tone::Tell, catalog.get("course.closing")),
-        SheetItem::new(Tone::Tell, table),
+        SheetItem::plain(TextRole::Important, completion),
+        SheetItem::plain(TextRole::Explanation, catalog.get("course.closing")),
+        SheetItem::new(TextRole::Explanation, table),
     ]
 }

@@ -5,10 +5,10 @@
 
 use crate::history::{History, HistoryReader, MomentId};
 use crate::lesson::format::Task;
-use crate::model::{Event, Groups, NodeFacts, NodeId, NodeSet};
+use crate::model::{Event, NodeFacts, NodeId, NodeSet, PartitionGroups};
 use crate::session::Session;
 use crate::sim::Simulation;
-use crate::sim::script::{Address, ScriptCommand};
+use crate::sim::script::{MessageSelector, ScriptCommand};
 use std::collections::BTreeMap;
 
 pub(super) type Script = Vec<ScriptCommand>;
@@ -56,17 +56,17 @@ impl Solution {
         let mut endings = Vec::new();
         let mut settled = BTreeMap::new();
 
-        for command in task.lines() {
+        for command in task.commands() {
             let before = run.history().cursor();
-            if run.run(command.line.clone(), &mut |_| {}).is_err() {
+            if run.run(command.command.clone(), &mut |_| {}).is_err() {
                 break;
             }
 
             let after = run.history().cursor();
-            let (fork, path) = run.history().route(before, after);
+            let (fork, path) = run.history().path_between(before, after);
             if fork != before {
                 endings.push(before);
-            } else if command.line == ScriptCommand::Settle {
+            } else if command.command == ScriptCommand::Settle {
                 settled.extend(path.into_iter().map(|moment| (moment, after)));
             }
         }
@@ -83,7 +83,7 @@ impl Solution {
         ending: MomentId,
         settled: &BTreeMap<MomentId, MomentId>,
     ) -> Solution {
-        let (_, path) = history.route(start, ending);
+        let (_, path) = history.path_between(start, ending);
         let events = path.iter().filter_map(|id| history.moment(*id)).map(|moment| &moment.event);
         let victims =
             events.filter(|event| matches!(event, Event::Crash(_))).filter_map(Event::node).collect();
@@ -92,12 +92,12 @@ impl Solution {
         let mut reader = HistoryReader::new(history, start);
         for id in path {
             let Some(moment) = history.moment(id) else { continue };
-            let is_settled = settled.get(&id).is_some_and(|last| history.leads_to(*last, ending));
-            let command = if is_settled { ScriptCommand::Settle } else { moment.line.clone() };
-            solution.push(command, || Cast::with_victims(reader.sim(), victims));
-            reader.read(history, id);
+            let is_settled = settled.get(&id).is_some_and(|last| history.is_ancestor(*last, ending));
+            let command = if is_settled { ScriptCommand::Settle } else { moment.command.clone() };
+            solution.push(command, || Cast::with_victims(reader.cluster(), victims));
+            reader.move_to(history, id);
         }
-        solution.push(ScriptCommand::Settle, || Cast::with_victims(reader.sim(), victims));
+        solution.push(ScriptCommand::Settle, || Cast::with_victims(reader.cluster(), victims));
         solution
     }
 
@@ -148,19 +148,19 @@ pub(super) fn all_arriving(command: &ScriptCommand) -> ScriptCommand {
 /// A rarer command keeps its nodes. That cannot lead to a wrong hint, because a way counts only if it is seen to win.
 fn rename_nodes(command: &mut ScriptCommand, rename: impl Fn(NodeId) -> NodeId) {
     match command {
-        ScriptCommand::Message(_, Address::Route { from, to, .. }) => {
+        ScriptCommand::Message(_, MessageSelector::Route { from, to, .. }) => {
             (*from, *to) = (rename(*from), rename(*to));
         }
         ScriptCommand::Event(Event::Cut(link) | Event::Heal(Some(link))) => {
             (link.from, link.to) = (rename(link.from), rename(link.to));
         }
-        ScriptCommand::Event(Event::Partition(Groups(sides))) => {
+        ScriptCommand::Event(Event::Partition(PartitionGroups(sides))) => {
             for side in sides {
                 *side = side.iter().map(&rename).collect();
             }
         }
         ScriptCommand::Event(
-            Event::Fire(node, ..)
+            Event::Timeout(node, ..)
             | Event::Request(node, _)
             | Event::Read(node, ..)
             | Event::Crash(node)

@@ -1,7 +1,7 @@
 //! Limits the events that a lesson may play, so that no lesson file can keep the program busy for long.
 
 use crate::model::UiText;
-use crate::session::{Session, Stop};
+use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 
 /// A limit, with the catalog key of the error for exceeding it.
@@ -18,7 +18,7 @@ const LESSON_LIMIT: Limit = Limit { error_key: "check.long-lesson", max: 50_000 
 const IN_FLIGHT_LIMIT: Limit = Limit { error_key: "check.many-messages", max: 1_000 };
 
 impl Limit {
-    fn error(&self) -> Stop {
+    fn error(&self) -> CommandError {
         UiText::plain(self.error_key).with("most", self.max).into()
     }
 }
@@ -41,7 +41,7 @@ impl Budget {
     }
 
     /// Runs a command, and fails if it exceeds the budget.
-    pub fn run(&mut self, session: &mut Session, command: &ScriptCommand) -> Result<(), Stop> {
+    pub fn run(&mut self, session: &mut Session, command: &ScriptCommand) -> Result<(), CommandError> {
         let length_before = session.history().len();
         let remaining = self.in_run.min(self.in_lesson);
 
@@ -66,7 +66,7 @@ impl Budget {
         self.in_run -= events;
         self.in_lesson -= events;
 
-        if session.present().in_flight() as u64 > IN_FLIGHT_LIMIT.max {
+        if session.cluster().in_flight_count() as u64 > IN_FLIGHT_LIMIT.max {
             return Err(IN_FLIGHT_LIMIT.error());
         }
         Ok(())

@@ -8,10 +8,10 @@
 
 use super::budget::Budget;
 use crate::history::MomentId;
-use crate::lesson::file::{Fault, LessonFile};
+use crate::lesson::file::{LessonFile, LessonProblem};
 use crate::lesson::format::{SpannedCommand, TwinSpec};
 use crate::model::{ErrorKind, Event};
-use crate::session::{Session, Stop};
+use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 use std::ops::Range;
 
@@ -44,8 +44,8 @@ pub(super) struct Twin<'a> {
 }
 
 impl<'a> Twin<'a> {
-    pub fn new(spec: &'a TwinSpec) -> Result<Twin<'a>, Fault> {
-        let run = Session::new(spec.setup.clone()).map_err(|error| Fault::new(1, error))?;
+    pub fn new(spec: &'a TwinSpec) -> Result<Twin<'a>, LessonProblem> {
+        let run = Session::new(spec.setup.clone()).map_err(|error| LessonProblem::new(1, error))?;
         Ok(Twin { spec, run, counterparts: vec![0] })
     }
 
@@ -60,21 +60,21 @@ impl<'a> Twin<'a> {
         played: &PlayedCommand<'_>,
         budget: &mut Budget,
         file: &LessonFile,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), LessonProblem> {
         let moment_before = self.run.history().cursor();
         let first_new_moment = self.run.history().len() + 1;
         // Earlier moments of the main run that have no counterpart belong to another branch.
         self.counterparts.resize(played.created.start, moment_before);
 
-        match &played.command.line {
-            ScriptCommand::Event(Event::Break(_) | Event::Mend(_)) | ScriptCommand::Expect(_) => {}
+        match &played.command.command {
+            ScriptCommand::Event(Event::InjectBug(_) | Event::FixBug(_)) | ScriptCommand::Expect(_) => {}
             ScriptCommand::Back(_) | ScriptCommand::Goto(_) => self.go_to_counterpart(played.after),
             command => {
                 // Any other error means that the command is impossible in the twin, which skips it.
-                if let Err(Stop::Trouble(error)) = budget.run(&mut self.run, command)
+                if let Err(CommandError::Invalid(error)) = budget.run(&mut self.run, command)
                     && error.kind() == ErrorKind::OverBudget
                 {
-                    return Err(file.fault_inside(&played.command.written, 0, error));
+                    return Err(file.problem_inside(&played.command.source, 0, error));
                 }
             }
         }

@@ -18,7 +18,7 @@ impl LessonReader {
     /// Applies the settings in `[cluster]` other than the protocol, the size and the seed.
     pub(super) fn read_cluster_settings(&mut self, cluster: &mut Fields<'_>) {
         if let Some(trace) = cluster.optional::<Option<SpannedText>>("trace") {
-            let recording = catalog::TraceReader::text("trace", trace.get_ref()).map_err(|(_, error)| error);
+            let recording = catalog::TraceReader::parse("trace", trace.get_ref()).map_err(|(_, error)| error);
             let setup = recording.and_then(|recording| Setup::of_recording(Arc::new(recording)));
             if let Some(setup) = self.ok_or_report(trace.span().start, setup) {
                 self.setup = setup;
@@ -31,7 +31,7 @@ impl LessonReader {
 
         for name in cluster.optional::<Vec<SpannedText>>("broken") {
             if let Err(error) = self.setup.set("break", name.get_ref()) {
-                self.report_fatal(|file| file.fault_inside(&name, 0, error));
+                self.report_fatal(|file| file.problem_inside(&name, 0, error));
             }
         }
         for (name, value) in cluster.optional::<BTreeMap<SpannedText, SpannedText>>("options") {
@@ -43,8 +43,8 @@ impl LessonReader {
         if let Some(secret) = cluster.optional::<Option<Spanned<bool>>>("secret")
             && *secret.get_ref()
         {
-            self.setup.config.secret = true;
-            if self.setup.broken.len() != 1 {
+            self.setup.config.hides_bugs = true;
+            if self.setup.injected_bugs.len() != 1 {
                 self.report(&secret, UiText::plain("lesson.secret-one"));
             }
         }
@@ -60,7 +60,7 @@ impl LessonReader {
         let sides = self.read_text_list(sides);
         if let Some((language, _)) = sides.all().find(|(_, names)| names.len() != 2) {
             let message = UiText::plain("lesson.sides").with("language", language.code().to_string());
-            self.report_recoverable(|file| file.say(&twin.span(), message));
+            self.report_recoverable(|file| file.error_at(&twin.span(), message));
         }
 
         let is_within_limit = self.count_toward(TWINS, 1, twin.span().start);
@@ -84,15 +84,15 @@ impl LessonReader {
 
         let mut setup = Setup::new(catalog::protocol(protocol)?);
         setup.config.format = self.setup.config.format;
-        setup.take(&command)?;
+        setup.apply_command(&command)?;
         Ok(setup)
     }
 
     /// The lesson's cluster with exactly these bugs.
     fn setup_with_bugs(&self, bug_names: &[Value]) -> Result<Setup, Diagnostic> {
         let mut setup = self.setup.clone();
-        setup.broken.clear();
-        setup.config.secret = false;
+        setup.injected_bugs.clear();
+        setup.config.hides_bugs = false;
         for name in bug_names {
             setup.set("break", name.as_str().ok_or_else(invalid_twin)?)?;
         }
@@ -101,13 +101,13 @@ impl LessonReader {
 
     /// Parses the name of a tutorial excerpt.
     pub(super) fn read_quote(&mut self, fields: &mut Fields<'_>) -> Option<Quote> {
-        let written = fields.optional::<Option<SpannedText>>("article")?;
+        let source = fields.optional::<Option<SpannedText>>("article")?;
         let excerpts: Vec<_> = article::of(self.grammar.profile.name).collect();
-        let excerpt = self.look_up(&written, &excerpts)?;
-        Some(Quote { excerpt, written })
+        let excerpt = self.look_up(&source, &excerpts)?;
+        Some(Quote { excerpt, source })
     }
 }
 
 fn invalid_twin() -> Diagnostic {
-    Diagnostic::plain("lesson.twin")
+    Diagnostic::from_key("lesson.twin")
 }

@@ -46,9 +46,9 @@ impl LessonReader {
         let texts = self.read_required_text(texts, owner, &[]);
         for (_, prose) in texts.all() {
             if let Some(placeholder) = prose.text.placeholders().first() {
-                let error = Diagnostic::plain("exam.value");
+                let error = Diagnostic::from_key("exam.value");
                 self.report_recoverable(|file| {
-                    file.fault_inside(&prose.written, placeholder.at.start, error)
+                    file.problem_inside(&prose.source, placeholder.at.start, error)
                 });
             }
         }

@@ -3,7 +3,7 @@
 //! The reader takes the fields that it knows from a table one by one. Whatever is left at the end is unknown, and is
 //! reported together with the most similar name that was asked for.
 
-use crate::lesson::file::{Fault, LessonFile};
+use crate::lesson::file::{LessonFile, LessonProblem};
 use crate::model::{Diagnostic, text};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -14,7 +14,7 @@ use toml::de::{DeString, DeTable, DeValue, ValueDeserializer};
 /// The version of the file format.
 const SCHEMA: i64 = 2;
 /// The most errors that are reported for one file.
-pub(super) const MAX_FAULTS: usize = 100;
+pub(super) const MAX_PROBLEMS: usize = 100;
 /// The most TOML values in one file.
 const MAX_VALUES: usize = 30_000;
 
@@ -34,20 +34,20 @@ pub(super) struct Fields<'a> {
     remaining: DeTable<'a>,
     /// The names that were asked for, from which a misspelled field gets its hint.
     known_names: Vec<&'static str>,
-    faults: Vec<Fault>,
+    faults: Vec<LessonProblem>,
 }
 
 /// The errors in the fields of one table.
-pub(super) struct FieldFaults {
+pub(super) struct FieldProblems {
     /// The fields that are missing or have the wrong type.
-    pub malformed: Vec<Fault>,
+    pub malformed: Vec<LessonProblem>,
     /// The fields that the format does not have.
-    pub unknown: Vec<Fault>,
+    pub unknown: Vec<LessonProblem>,
 }
 
 impl<'a> Fields<'a> {
     /// The top-level fields of a file, if it is valid TOML with the current schema and no unsafe characters.
-    pub fn read(file: &'a LessonFile) -> Result<Fields<'a>, Vec<Fault>> {
+    pub fn read(file: &'a LessonFile) -> Result<Fields<'a>, Vec<LessonProblem>> {
         check_raw_text(file)?;
         let mut fields = Fields::new(file, 0, parse_toml(file)?);
 
@@ -57,8 +57,8 @@ impl<'a> Fields<'a> {
         {
             let key = if *schema.get_ref() > SCHEMA { "lesson.schema-new" } else { "lesson.schema-old" };
             let error =
-                Diagnostic::word(key, &schema.get_ref().to_string()).with("right", SCHEMA.to_string());
-            return Err(vec![file.fault(schema.span().start, error)]);
+                Diagnostic::about_word(key, &schema.get_ref().to_string()).with("right", SCHEMA.to_string());
+            return Err(vec![file.problem_at(schema.span().start, error)]);
         }
         Ok(fields)
     }
@@ -72,7 +72,7 @@ impl<'a> Fields<'a> {
         self.known_names.push(name);
         let Some(value) = self.remaining.remove(name) else { return T::default() };
         T::deserialize(ValueDeserializer::from(value)).unwrap_or_else(|error| {
-            self.faults.push(syntax_fault(self.file, &error));
+            self.faults.push(syntax_problem(self.file, &error));
             T::default()
         })
     }
@@ -85,8 +85,8 @@ impl<'a> Fields<'a> {
 
     fn report_if_missing(&mut self, name: &'static str) {
         if !self.remaining.contains_key(name) {
-            let missing = Diagnostic::word("lesson.missing-field", name);
-            self.faults.push(self.file.fault(self.offset, missing));
+            let missing = Diagnostic::about_word("lesson.missing-field", name);
+            self.faults.push(self.file.problem_at(self.offset, missing));
         }
     }
 
@@ -138,56 +138,58 @@ impl<'a> Fields<'a> {
     /// Reports a value of the wrong type, and returns the default in its place.
     fn type_error<T: Default>(&mut self, offset: usize, value: &DeValue<'_>, expected: &str) -> T {
         let detail = format!("invalid type: {}, expected {expected}", value.type_str());
-        self.faults.push(self.file.fault(offset, Diagnostic::plain("lesson.shape").with("detail", detail)));
+        self.faults
+            .push(self.file.problem_at(offset, Diagnostic::from_key("lesson.shape").with("detail", detail)));
         T::default()
     }
 
     /// The errors of the table, once all known fields have been taken.
-    pub fn into_faults(self) -> FieldFaults {
+    pub fn into_problems(self) -> FieldProblems {
         let mut unknown = Vec::new();
-        for key in self.remaining.keys().take(MAX_FAULTS) {
+        for key in self.remaining.keys().take(MAX_PROBLEMS) {
             let name = key.get_ref();
-            let error =
-                Diagnostic::word("lesson.field", name).nearest(name, self.known_names.iter().copied());
-            unknown.push(self.file.fault(key.span().start, error));
+            let error = Diagnostic::about_word("lesson.field", name)
+                .suggest_nearest(name, self.known_names.iter().copied());
+            unknown.push(self.file.problem_at(key.span().start, error));
         }
-        FieldFaults { malformed: self.faults, unknown }
+        FieldProblems { malformed: self.faults, unknown }
     }
 }
 
 /// Rejects a file with unsafe characters or too many values, before it is parsed.
-fn check_raw_text(file: &LessonFile) -> Result<(), Vec<Fault>> {
-    let unsafe_chars = file.text().char_indices().filter(|(_, ch)| is_unsafe_char(*ch)).take(MAX_FAULTS);
-    let faults: Vec<Fault> = unsafe_chars.map(|(byte, ch)| file.fault(byte, unsafe_char_error(ch))).collect();
-    if !faults.is_empty() {
-        return Err(faults);
+fn check_raw_text(file: &LessonFile) -> Result<(), Vec<LessonProblem>> {
+    let unsafe_chars = file.text().char_indices().filter(|(_, ch)| is_unsafe_char(*ch)).take(MAX_PROBLEMS);
+    let problems: Vec<LessonProblem> =
+        unsafe_chars.map(|(byte, ch)| file.problem_at(byte, unsafe_char_error(ch))).collect();
+    if !problems.is_empty() {
+        return Err(problems);
     }
 
     // Counting these characters bounds the number of values before the parser allocates them.
     let separators = file.text().bytes().filter(|byte| b"=,[".contains(byte)).count();
     if separators > 2 * MAX_VALUES {
-        return Err(vec![file.fault(0, Diagnostic::plain("lesson.values").with("most", MAX_VALUES))]);
+        return Err(vec![file.problem_at(0, Diagnostic::from_key("lesson.values").with("most", MAX_VALUES))]);
     }
     Ok(())
 }
 
 /// Parses a file. Fails with its syntax errors or, if it has none, with the unsafe characters in its escapes.
-fn parse_toml(file: &LessonFile) -> Result<DeTable<'_>, Vec<Fault>> {
+fn parse_toml(file: &LessonFile) -> Result<DeTable<'_>, Vec<LessonProblem>> {
     let (table, errors) = DeTable::parse_recoverable(file.text());
-    let mut faults: Vec<Fault> = errors.iter().map(|error| syntax_fault(file, error)).collect();
-    faults.sort_by_key(Fault::position);
+    let mut problems: Vec<LessonProblem> = errors.iter().map(|error| syntax_problem(file, error)).collect();
+    problems.sort_by_key(LessonProblem::position);
     // Further errors on a line usually follow from the first one.
-    faults.dedup_by_key(|fault| fault.line);
+    problems.dedup_by_key(|problem| problem.line);
 
-    if faults.is_empty() {
+    if problems.is_empty() {
         for (key, value) in table.get_ref().iter() {
-            find_unsafe_chars(file, key, value, &mut faults);
+            find_unsafe_chars(file, key, value, &mut problems);
         }
-        faults.sort_by_key(Fault::position);
+        problems.sort_by_key(LessonProblem::position);
     }
 
-    faults.truncate(MAX_FAULTS);
-    if faults.is_empty() { Ok(table.into_inner()) } else { Err(faults) }
+    problems.truncate(MAX_PROBLEMS);
+    if problems.is_empty() { Ok(table.into_inner()) } else { Err(problems) }
 }
 
 /// Finds unsafe characters in a key and its value, including those written as escapes.
@@ -195,7 +197,7 @@ fn find_unsafe_chars(
     file: &LessonFile,
     key: &Spanned<DeString<'_>>,
     value: &Spanned<DeValue<'_>>,
-    found: &mut Vec<Fault>,
+    found: &mut Vec<LessonProblem>,
 ) {
     found.extend(first_unsafe_char(file, key.get_ref(), key.span()));
     match value.get_ref() {
@@ -215,23 +217,23 @@ fn find_unsafe_chars(
 }
 
 /// The error for the first unsafe character in a decoded string that has this span in the file.
-fn first_unsafe_char(file: &LessonFile, text: &str, span: Range<usize>) -> Option<Fault> {
+fn first_unsafe_char(file: &LessonFile, text: &str, span: Range<usize>) -> Option<LessonProblem> {
     let (byte, ch) = text.char_indices().find(|(_, ch)| is_unsafe_char(*ch))?;
     let quoted = Spanned::new(span, text.to_string());
-    Some(file.fault(file.inside(&quoted, byte), unsafe_char_error(ch)))
+    Some(file.problem_at(file.inside(&quoted, byte), unsafe_char_error(ch)))
 }
 
 /// Whether a character would move the cursor, or change the direction of writing.
 fn is_unsafe_char(ch: char) -> bool {
-    text::is_unsafe(ch) && !matches!(ch, '\n' | '\t')
+    text::is_control_or_bidi(ch) && !matches!(ch, '\n' | '\t')
 }
 
 fn unsafe_char_error(ch: char) -> Diagnostic {
-    Diagnostic::plain("lesson.letter").with("word", ch.escape_unicode().to_string())
+    Diagnostic::from_key("lesson.letter").with("word", ch.escape_unicode().to_string())
 }
 
 /// Locates an error of the TOML parser, and rewords two common mistakes.
-fn syntax_fault(file: &LessonFile, error: &toml::de::Error) -> Fault {
+fn syntax_problem(file: &LessonFile, error: &toml::de::Error) -> LessonProblem {
     let message = error.message();
     let offset = error.span().map_or(0, |span| span.start);
 
@@ -239,11 +241,11 @@ fn syntax_fault(file: &LessonFile, error: &toml::de::Error) -> Fault {
     let stray = file.text().get(offset..).and_then(|rest| rest.chars().next()).filter(|ch| !ch.is_ascii());
     let error = if let Some(ch) = stray {
         let code = format!("U+{:04X}", u32::from(ch));
-        Diagnostic::word("lesson.stray", &ch.to_string()).with("code", code)
+        Diagnostic::about_word("lesson.stray", &ch.to_string()).with("code", code)
     } else if message.starts_with("invalid type: sequence, expected a string") {
-        Diagnostic::plain("lesson.list-for-text")
+        Diagnostic::from_key("lesson.list-for-text")
     } else {
-        Diagnostic::plain("lesson.shape").with("detail", text::join(message.split_whitespace(), " "))
+        Diagnostic::from_key("lesson.shape").with("detail", text::join(message.split_whitespace(), " "))
     };
-    file.fault(offset, error)
+    file.problem_at(offset, error)
 }

@@ -23,7 +23,7 @@ impl LessonReader {
         if !(1..=MAX_GOALS).contains(&parsed_goals.len()) {
             self.report(&task.id, UiText::plain("mission.goal-count").with("most", MAX_GOALS));
         }
-        if !task.expect.is_empty() || !task.aims.is_empty() || !task.hints.is_empty() {
+        if !task.expect.is_empty() || !task.condition_texts.is_empty() || !task.hints.is_empty() {
             self.report(&task.id, UiText::plain("mission.exercise-keys"));
         }
 
@@ -75,7 +75,7 @@ impl LessonReader {
     fn read_goal_condition(&mut self, source: Spanned<String>, is_chained: bool) -> Option<SpannedExpr> {
         let condition = self.read_expression_with(source, CompiledExpr::with_past)?;
         if condition.compiled().reads_past() && !is_chained {
-            self.report(&condition.written, UiText::plain("mission.unchained"));
+            self.report(&condition.source, UiText::plain("mission.unchained"));
         }
         Some(condition)
     }

@@ -5,7 +5,7 @@
 
 use crate::model::text::join;
 use crate::model::{Diagnostic, Facts, NodeSet};
-use crate::sim::parse::{CommandWords, Grammar, parse, stored_verb};
+use crate::sim::parse::{CommandWords, Grammar, canonical_verb, parse};
 
 /// The verbs that take `all` in a session.
 const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"];
@@ -13,12 +13,12 @@ const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"
 /// Adapts the parser's error about a line to a lesson.
 pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: Grammar) -> Diagnostic {
     if leaves_out_nodes(&line.to_lowercase(), grammar) {
-        error.what.key = "lesson.name-nodes".into();
-        error.what.values.retain(|(name, _)| *name == "syntax");
-        error = Diagnostic { nearest: None, ..error }.with("word", line.trim().to_string());
+        error.message.key = "lesson.name-nodes".into();
+        error.message.arguments.retain(|(name, _)| *name == "syntax");
+        error = Diagnostic { suggestion: None, ..error }.with("word", line.trim().to_string());
     }
 
-    for (_, examples) in error.what.values.iter_mut().filter(|(name, _)| *name == "syntax") {
+    for (_, examples) in error.message.arguments.iter_mut().filter(|(name, _)| *name == "syntax") {
         let listed = examples.to_string();
         let usable =
             listed.split(", ").filter(|example| !leaves_out_nodes(example.trim_matches('`'), grammar));
@@ -41,13 +41,13 @@ fn with_node(command: &str, node: &str, grammar: Grammar) -> Option<String> {
     let mut words = CommandWords::new(command, 1);
     let (verb, argument) = (words.next()?, words.next()?);
 
-    let named = match stored_verb(verb.text).unwrap_or_default() {
-        "transfer" if grammar.node(argument).is_ok() => format!("{node}>{}", argument.text),
+    let named = match canonical_verb(verb.text).unwrap_or_default() {
+        "transfer" if grammar.parse_node(argument).is_ok() => format!("{node}>{}", argument.text),
         stored if argument.text == "all" && VERBS_WITH_ALL.contains(&stored) => node.into(),
-        _ if grammar.names_nodes(verb.text) && argument.names_leader() => {
+        _ if grammar.verb_takes_node(verb.text) && argument.names_leader() => {
             argument.text.replace(Facts::LEADER_KEYWORD, node)
         }
         _ => return None,
     };
-    Some(format!("{} {named} {}", verb.text, words.rest().text))
+    Some(format!("{} {named} {}", verb.text, words.peek_rest().text))
 }

@@ -32,7 +32,7 @@ impl LessonReader {
     /// Parses names of these areas and of types of messages. A twin may have those of another protocol.
     fn read_parts(&mut self, names: Vec<SpannedText>, areas: &[(&'static str, Part)]) -> Vec<Part> {
         let profiles = [self.grammar.profile].into_iter().chain(PROTOCOLS.iter().map(|entry| entry.profile));
-        let kinds = distinct(profiles.flat_map(|profile| profile.kinds).map(|kind| kind.line));
+        let kinds = distinct(profiles.flat_map(|profile| profile.message_kinds).map(|kind| kind.script_name));
 
         let mut known = areas.to_vec();
         known.push(("heartbeats", Part::Heartbeats));
@@ -71,6 +71,6 @@ impl LessonReader {
         // With the same length, an error keeps its column.
         let name = format!("{:>1$}", format!("{node}."), OWN_NODE.len());
         let source = Spanned::new(source.span(), source.get_ref().replace(OWN_NODE, &name));
-        self.read_expression(source).map(|expression| expression.question)
+        self.read_expression(source).map(|expression| expression.compiled)
     }
 }

@@ -4,7 +4,7 @@ use super::LessonReader;
 use super::fields::{Fields, SpannedText};
 use crate::expr::CompiledExpr;
 use crate::lesson::explore::{MAX_STATES, NUMBERS, numbers};
-use crate::lesson::format::{Explore, SearchProperty, Since, SpannedExpr};
+use crate::lesson::format::{Explore, SearchProperty, SpannedExpr, StartPoint};
 use crate::model::{Diagnostic, UiText, text::join};
 use crate::search::{self, Bounds};
 use crate::sim::parse::Grammar;
@@ -20,7 +20,7 @@ impl LessonReader {
         let from: Option<SpannedText> = explore.optional("from");
         let from = match from {
             Some(name) => self.look_up(&name, &starting_points(task_ids)),
-            None => Some(Since::Start),
+            None => Some(StartPoint::Start),
         };
 
         let is_dead_end = explore.optional("dead_end");
@@ -42,7 +42,7 @@ impl LessonReader {
                 None
             }
         };
-        Some(Explore { id, from: from?, sought: property?, bounds, text })
+        Some(Explore { id, from: from?, property: property?, bounds, text })
     }
 
     /// Parses an `always` expression, and checks that its longer negation, which the search uses, also compiles.
@@ -52,7 +52,7 @@ impl LessonReader {
         if let Err(error) = CompiledExpr::new(&negation, self.grammar.profile, self.grammar.nodes) {
             // The column refers to the negation, which is not in the file.
             let error = Diagnostic { column: None, ..error };
-            self.report_fatal(|file| file.fault_inside(&expr.written, 0, error));
+            self.report_fatal(|file| file.problem_inside(&expr.source, 0, error));
         }
         Some(expr)
     }
@@ -66,10 +66,10 @@ impl LessonReader {
             let Some(value) = by_name.or(by_option) else { continue };
 
             let argument = as_argument(value.get_ref());
-            let mut result = search::put(&mut bounds, option, &argument, profile, nodes);
+            let mut result = search::set_option(&mut bounds, option, &argument, profile, nodes);
             // A lesson may lower the limit on states, but not raise or remove it.
             if bounds.states.is_none_or(|states| states > MAX_STATES) {
-                result = Err(Diagnostic::plain("lesson.bound-states").with("most", MAX_STATES));
+                result = Err(Diagnostic::from_key("lesson.bound-states").with("most", MAX_STATES));
             }
             self.ok_or_report(value.span().start, result);
         }
@@ -78,10 +78,10 @@ impl LessonReader {
 }
 
 /// The valid values of `from`, each with its meaning.
-fn starting_points<'a>(task_ids: &[&'a str]) -> Vec<(&'a str, Since)> {
-    let mut points = Since::FIXED.to_vec();
+fn starting_points<'a>(task_ids: &[&'a str]) -> Vec<(&'a str, StartPoint)> {
+    let mut points = StartPoint::FIXED.to_vec();
     for (index, id) in task_ids.iter().enumerate() {
-        points.push((id, Since::After(index)));
+        points.push((id, StartPoint::After(index)));
     }
     points
 }

@@ -2,11 +2,11 @@
 
 use super::LessonReader;
 use super::fields::{Fields, SpannedText, TextByLanguage};
-use crate::diagram::board::story::{Phrase, Story, StoryRequest, VALUE_MARK};
+use crate::diagram::board::story::{LessonStory, Phrase, StoryRequest, VALUE_MARK};
 use crate::model::{UiText, labels};
 
 impl LessonReader {
-    pub(super) fn read_story(&mut self, fields: &mut Fields<'_>) -> Story {
+    pub(super) fn read_story(&mut self, fields: &mut Fields<'_>) -> LessonStory {
         let patterns: TextByLanguage = fields.optional("value");
         for pattern in patterns.values().filter(|pattern| !pattern.get_ref().contains(VALUE_MARK)) {
             self.report(pattern, UiText::plain("board.value-mark").with("text", String::from(VALUE_MARK)));
@@ -19,13 +19,13 @@ impl LessonReader {
 
         let requests = self.read_tables(fields.tables("request"), LessonReader::read_story_request);
         self.check_unique(requests.iter().map(|(command, _)| command));
-        Story { value, requests: requests.into_iter().map(|(_, request)| request).collect() }
+        LessonStory { value, requests: requests.into_iter().map(|(_, request)| request).collect() }
     }
 
     fn read_story_request(&mut self, fields: &mut Fields<'_>) -> (SpannedText, StoryRequest) {
         let command = fields.required_string("command");
         let request = StoryRequest {
-            label: labels::command(command.get_ref()),
+            label: labels::short_command(command.get_ref()),
             client: self.read_phrase(fields.required("client"), &command),
             text: self.read_phrase(fields.required("text"), &command),
             has_tile: fields.optional::<Option<bool>>("tile").unwrap_or(true),
@@ -37,7 +37,7 @@ impl LessonReader {
     pub(super) fn read_phrase(&mut self, texts: TextByLanguage, owner: &SpannedText) -> Phrase {
         let texts = self.read_one_line(texts, owner);
         Phrase(
-            texts.all().map(|(language, prose)| (language, prose.written.get_ref().trim().into())).collect(),
+            texts.all().map(|(language, prose)| (language, prose.source.get_ref().trim().into())).collect(),
         )
     }
 }

@@ -7,7 +7,7 @@ use super::fields::{Fields, SpannedText};
 use super::{LessonReader, Limit};
 use crate::expr::CompiledExpr;
 use crate::lesson::format::{
-    Beat, Choice, Goal, Measure, Prose, Since, SpannedExpr, Task, TaskKind, Translated,
+    Beat, Choice, Goal, Measure, Prose, SpannedExpr, StartPoint, Task, TaskKind, Translated,
 };
 use crate::lesson::playthrough::MAX_MEASURED;
 use crate::measure::Plan;
@@ -59,7 +59,7 @@ impl LessonReader {
             twin: self.read_twin(fields),
             article: self.read_quote(fields),
             options: options.into_iter().flatten().collect(),
-            aims: self.read_aims(fields.optional("aim"), &conditions),
+            condition_texts: self.read_aims(fields.optional("aim"), &conditions),
             expect: expect.into_iter().filter_map(|condition| self.read_expression(condition)).collect(),
             ..self.read_common_fields(id, kind.unwrap_or_default(), text, fields)
         };
@@ -132,8 +132,8 @@ impl LessonReader {
             beats: self.read_tables(fields.tables("beat"), LessonReader::read_beat),
             options: Vec::new(),
             expect: Vec::new(),
-            aims: Translated::default(),
-            so: self.read_text(fields.optional("so")),
+            condition_texts: Translated::default(),
+            conclusion: self.read_text(fields.optional("so")),
             hints: self.read_text_list(fields.optional("hint")),
             claims: self.read_claims(fields),
             goal: None,
@@ -141,18 +141,18 @@ impl LessonReader {
     }
 
     fn read_beat(&mut self, beat: &mut Fields<'_>) -> Beat {
-        let lines = self.read_commands(beat.required("do"));
-        let say = self.read_text(beat.optional("say"));
-        Beat { lines, say, claims: self.read_claims(beat), measure: None }
+        let commands = self.read_commands(beat.required("do"));
+        let explanation = self.read_text(beat.optional("say"));
+        Beat { commands, explanation, claims: self.read_claims(beat), measure: None }
     }
 
     /// Parses a measurement, which becomes a beat after the task's other beats.
     fn read_measurement(&mut self, measure: &mut Fields<'_>) -> Option<Beat> {
         let id = self.read_id(measure);
         self.count_toward(MEASURES, 1, id.span().start);
-        let lines = self.read_commands(measure.required("do"));
+        let commands = self.read_commands(measure.required("do"));
         let value = self.read_expression(measure.required_string("value"));
-        let say = self.read_required_text(measure.optional("say"), &id, &[]);
+        let explanation = self.read_required_text(measure.optional("say"), &id, &[]);
         let claims = self.read_claims(measure);
 
         let runs: Option<usize> = measure.optional("runs");
@@ -162,11 +162,11 @@ impl LessonReader {
         let error_offset = vary.first().unwrap_or(&id).span().start;
         let mut plan = self.ok_or_report(error_offset, result)?;
         // All runs share the events of a measurement equally.
-        let total_runs = plan.all() as u64;
-        plan.most_events = MAX_MEASURED / total_runs;
+        let total_runs = plan.total_runs() as u64;
+        plan.max_events = MAX_MEASURED / total_runs;
 
-        let measure = Measure { id, plan, lines, value: value?, vary };
-        Some(Beat { lines: Vec::new(), say, claims, measure: Some(measure) })
+        let measure = Measure { id, plan, commands, value: value?, vary };
+        Some(Beat { commands: Vec::new(), explanation, claims, measure: Some(measure) })
     }
 
     /// Parses an option of a question. `None` if its condition is invalid.
@@ -197,12 +197,15 @@ impl LessonReader {
         let aims = fields.optional("aim");
 
         let goal = Goal {
-            from: from.and_then(|name| self.look_up(&name, &Since::FIXED)).unwrap_or_default(),
+            from: from.and_then(|name| self.look_up(&name, &StartPoint::FIXED)).unwrap_or_default(),
             avoid: avoid.and_then(|source| self.read_expression(source)),
             par: fields.optional("par"),
             par_proven: par_kind.and_then(|name| self.look_up(&name, &PAR_KINDS)).unwrap_or_default(),
-            golf: fields.optional("golf"),
-            wrong: wrong_solutions.into_iter().map(|solution| self.read_commands(solution)).collect(),
+            counts_events: fields.optional("golf"),
+            wrong_solutions: wrong_solutions
+                .into_iter()
+                .map(|solution| self.read_commands(solution))
+                .collect(),
             allow: self.read_verbs(&allowed_verbs),
             // Return early only here, after all fields have been read.
             reach: reach?,
@@ -210,11 +213,11 @@ impl LessonReader {
 
         // The learner sees each part of `a and b` as a condition of its own.
         let conditions = goal.reach.compiled().condition_texts();
-        task.aims = self.read_aims(aims, &conditions);
+        task.condition_texts = self.read_aims(aims, &conditions);
         let Grammar { profile, nodes } = self.grammar;
         for condition in &conditions {
             if let Ok(compiled) = CompiledExpr::new(condition, profile, nodes) {
-                task.expect.push(SpannedExpr { question: compiled, written: goal.reach.written.clone() });
+                task.expect.push(SpannedExpr { compiled, source: goal.reach.source.clone() });
             }
         }
         Some(Task { goal: Some(goal), ..task })
@@ -228,7 +231,7 @@ impl LessonReader {
             self.report(&task.id, UiText::plain("lesson.solution"));
         }
         if !has_beats {
-            task.beats.push(Beat { lines: self.read_commands(commands), ..Beat::default() });
+            task.beats.push(Beat { commands: self.read_commands(commands), ..Beat::default() });
         }
     }
 

@@ -33,7 +33,7 @@ impl LessonReader {
         let translated = self.read_required_text(texts, owner, &[]);
         for (_, prose) in translated.all() {
             if prose.text.source().trim().contains('\n') {
-                self.report(&prose.written, UiText::plain("lesson.one-line"));
+                self.report(&prose.source, UiText::plain("lesson.one-line"));
             }
         }
         translated
@@ -58,7 +58,7 @@ impl LessonReader {
                 .with("count", texts.len())
                 .with("most", conditions.len())
                 .with("right", conditions.join("; "));
-            self.report_recoverable(|file| file.say(&code.span(), message));
+            self.report_recoverable(|file| file.error_at(&code.span(), message));
         }
         self.read_text_list(lists)
     }
@@ -73,7 +73,7 @@ impl LessonReader {
             Translated(self.languages.iter().map(|language| (*language, text.clone())).collect())
         };
         if reference.all().all(|(_, text)| text.get_ref().is_empty()) {
-            self.report_recoverable(|file| file.say(&id.span(), UiText::plain("lesson.no-text")));
+            self.report_recoverable(|file| file.error_at(&id.span(), UiText::plain("lesson.no-text")));
         }
         Source { id, reference }
     }
@@ -86,9 +86,9 @@ impl LessonReader {
             return None;
         }
 
-        let result = Text::read(source.get_ref(), self.grammar, number_names);
+        let result = Text::parse(source.get_ref(), self.grammar, number_names);
         let text = self.ok_or_recover(&source, result)?;
-        Some(Prose { text, written: source })
+        Some(Prose { text, source })
     }
 
     /// Parses the value of each language with `read`, and sorts the results in the order of the lesson's languages.

@@ -2,12 +2,12 @@
 
 use super::fields::{Fields, SpannedText};
 use super::{LessonReader, Limit, is_id, named_nodes};
-use crate::diagram::Show;
+use crate::diagram::Visibility;
 use crate::expr::CompiledExpr;
 use crate::lesson::format::{Claims, SpannedCommand, SpannedExpr};
 use crate::model::{Diagnostic, Profile, TimeRange, UiText};
 use crate::sim::parse::{self, Grammar};
-use crate::sim::script::{MAX_EVENTS, ScriptCommand, Within};
+use crate::sim::script::{MAX_EVENTS, RunLimit, ScriptCommand};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The longest wait of one command, in virtual milliseconds.
@@ -46,27 +46,28 @@ impl LessonReader {
         if let Some((_, value)) = known.iter().find(|(name, _)| name == word.get_ref()) {
             return Some(*value);
         }
-        let unknown = Diagnostic::unknown("lesson.word", word.get_ref(), known.iter().map(|(name, _)| *name));
-        self.report_fatal(|file| file.fault_inside(word, 0, unknown));
+        let unknown =
+            Diagnostic::unknown_word("lesson.word", word.get_ref(), known.iter().map(|(name, _)| *name));
+        self.report_fatal(|file| file.problem_inside(word, 0, unknown));
         None
     }
 
     /// Parses the names of what a diagram shows. Without a valid name, it shows the defaults.
-    pub(super) fn read_show(&mut self, names: Vec<SpannedText>) -> Show {
+    pub(super) fn read_show(&mut self, names: Vec<SpannedText>) -> Visibility {
         let Grammar { profile, nodes } = self.grammar;
 
         // Each name is read alone first, so that an error points at it.
         let mut valid_names = Vec::new();
         for name in &names {
-            let result = Show::read([name.get_ref().as_str()], profile, nodes);
+            let result = Visibility::parse([name.get_ref().as_str()], profile, nodes);
             if self.ok_or_recover(name, result).is_some() {
                 valid_names.push(name.get_ref().as_str());
             }
         }
 
-        match Show::read(valid_names.iter().copied(), profile, nodes) {
+        match Visibility::parse(valid_names.iter().copied(), profile, nodes) {
             Ok(show) if !valid_names.is_empty() => show,
-            _ => Show::default_for(profile, nodes),
+            _ => Visibility::default_for(profile, nodes),
         }
     }
 
@@ -78,21 +79,23 @@ impl LessonReader {
     fn read_command(&mut self, line: SpannedText) -> Option<SpannedCommand> {
         let verb = line.get_ref().split_whitespace().next().unwrap_or_default();
         if FORBIDDEN_VERBS.contains(&verb) {
-            self.report_fatal(|file| file.fault_inside(&line, 0, Diagnostic::word("lesson.verb", verb)));
+            self.report_fatal(|file| {
+                file.problem_inside(&line, 0, Diagnostic::about_word("lesson.verb", verb))
+            });
             return None;
         }
         self.count_toward(COMMANDS, 1, line.span().start);
 
         let error = match parse::parse(line.get_ref(), &self.grammar) {
             Ok(None) => return None,
-            Ok(Some(command)) if runs_too_long(&command) => Diagnostic::plain("lesson.line-long")
+            Ok(Some(command)) if runs_too_long(&command) => Diagnostic::from_key("lesson.line-long")
                 .with("most", MAX_EVENTS)
                 .with("longest", MAX_WAIT_MS)
-                .at(1),
-            Ok(Some(command)) => return Some(SpannedCommand { line: command, written: line }),
+                .at_column(1),
+            Ok(Some(command)) => return Some(SpannedCommand { command, source: line }),
             Err(error) => named_nodes::adapt_error(error, line.get_ref(), self.grammar),
         };
-        self.report_fatal(|file| file.fault_inside(&line, 0, error));
+        self.report_fatal(|file| file.problem_inside(&line, 0, error));
         None
     }
 
@@ -124,18 +127,18 @@ impl LessonReader {
 
         let result = compile(source.get_ref(), self.grammar.profile, self.grammar.nodes);
         let compiled = self.ok_or_recover(&source, result)?;
-        Some(SpannedExpr { question: compiled, written: source })
+        Some(SpannedExpr { compiled, source })
     }
 }
 
 /// Whether a command asks for more events or more time than a lesson may.
 fn runs_too_long(command: &ScriptCommand) -> bool {
     match command {
-        ScriptCommand::Step(events) | ScriptCommand::RunUntil(_, Within::Events(events)) => {
+        ScriptCommand::Step(events) | ScriptCommand::RunUntil(_, RunLimit::Events(events)) => {
             *events > MAX_EVENTS
         }
         ScriptCommand::RunFor(TimeRange(_, time))
-        | ScriptCommand::RunUntil(_, Within::Milliseconds(time)) => *time > MAX_WAIT_MS,
+        | ScriptCommand::RunUntil(_, RunLimit::Milliseconds(time)) => *time > MAX_WAIT_MS,
         _ => false,
     }
 }

@@ -17,7 +17,7 @@ impl Runner {
     pub(super) fn start_measurements(&mut self) {
         // The last state of the lesson has the measurements of all tasks.
         let Some(last_task) = self.playthrough.played_tasks().last() else { return };
-        let measurements = last_task.end().facts.measured.clone();
+        let measurements = last_task.end().facts.measurements.clone();
         if measurements.is_empty() {
             return;
         }
@@ -25,7 +25,7 @@ impl Runner {
         let mut remaining = measurements.into_iter();
         self.run_in_background(move || {
             let Some(measurement) = remaining.next() else { return false };
-            let distributions = &measurement.spreads;
+            let distributions = &measurement.distributions;
             LazyLock::force(distributions);
             true
         });
@@ -33,14 +33,14 @@ impl Runner {
 
     /// Starts the searches that the page refers to, and waits for them if `wait` is set. Their results appear in the
     /// text once they finish.
-    pub fn prove(&mut self, wait: bool) {
+    pub fn start_searches(&mut self, wait: bool) {
         let lesson = self.lesson.clone();
         for (index, explore) in lesson.explores.iter().enumerate() {
             let has_started = self.searches.contains_key(&index);
             if has_started || !self.cites_search(explore) {
                 continue;
             }
-            let Some(checkpoint) = self.playthrough.since(explore.from, &lesson) else { continue };
+            let Some(checkpoint) = self.playthrough.start_of(explore.from, &lesson) else { continue };
 
             let start = self.playthrough.cluster_at(checkpoint.moment);
             let (result, mut advance) = explore::in_steps(&lesson, index, &*start);
@@ -59,7 +59,7 @@ impl Runner {
     }
 
     /// Polls the background work, and returns whether a started search has no result yet.
-    pub fn is_proving(&self) -> bool {
+    pub fn poll_searches(&self) -> bool {
         for work in &self.background {
             work.poll();
         }

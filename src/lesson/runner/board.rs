@@ -2,18 +2,18 @@
 //!
 //! A *board* is the diagram of a run together with its *overview*, which has the table of the nodes' state. A page has
 //! one board, or two if the lesson compares its run with a *twin*, which is a second run of the same commands. The
-//! [`Parts`] of a page say what its boards include, and compute the overviews: `parts.of` from a state alone, and
+//! [`ShownParts`] of a page say what its boards include, and compute the overviews: `parts.of` from a state alone, and
 //! `parts.at` from a state and the history that led to it.
 
 use super::subject::TaskPath;
 use super::{Page, Runner};
 use crate::diagram::board::BoardState;
-use crate::diagram::board::Parts;
+use crate::diagram::board::ShownParts;
 use crate::diagram::board::focus::{Focus, OwnMessages, Part};
 use crate::diagram::board::labels::Label;
 use crate::diagram::board::past::TrailSpan;
 use crate::diagram::board::sizes::{BoardSizes, Reserve};
-use crate::diagram::board::{Look, NOT_ON_CARDS};
+use crate::diagram::board::{NOT_ON_CARDS, StateStyle};
 use crate::diagram::{Animation, Diagram};
 use crate::history::MomentId;
 use crate::i18n::MessageCatalog;
@@ -38,7 +38,7 @@ struct RunOverviews {
 
 impl Runner {
     /// The parts that the current page shows of the lesson's run, or of the learner's.
-    pub(crate) fn parts(&self) -> Parts {
+    pub(crate) fn parts(&self) -> ShownParts {
         let mut parts = self.page_parts(self.task_parts(self.task_index), &self.main_path());
         let Some(turn) = self.displayed_turn() else { return parts };
 
@@ -51,7 +51,7 @@ impl Runner {
                 TrailSpan { after: self.initial_facts().step, recent_after, has_all_steps, ..parts.span };
         }
 
-        if self.page == Page::Turn {
+        if self.page == Page::Exercise {
             // The learner must see every message that can be chosen.
             parts.focus.own_messages = None;
             parts
@@ -65,10 +65,10 @@ impl Runner {
     }
 
     /// Narrows the parts of a task to its current page.
-    fn page_parts(&self, mut parts: Parts, path: &TaskPath<'_>) -> Parts {
+    fn page_parts(&self, mut parts: ShownParts, path: &TaskPath<'_>) -> ShownParts {
         let (span, own_messages) = self.subject_in(path);
         parts.focus.own_messages = self.lesson.is_focused().then_some(own_messages);
-        Parts { hides_verdicts: self.precedes_answer(), span, ..parts }
+        ShownParts { hides_verdicts: self.precedes_answer(), span, ..parts }
     }
 
     /// Whether the page draws the nodes, or a chart or shards in their place.
@@ -76,7 +76,7 @@ impl Runner {
         if self.is_past_tasks() && self.lesson.is_focused() {
             return false;
         }
-        let is_needed = self.task().kind == TaskKind::Act || self.facts().chart.is_some();
+        let is_needed = self.task().kind == TaskKind::Act || self.facts().shown_measurement.is_some();
         is_needed || !(self.hides(Part::Cluster, self.task_index) || self.is_about_timeline())
     }
 
@@ -90,7 +90,7 @@ impl Runner {
             self.lesson.picture_specs(self.task_index).find_map(|spec| spec.earlier_rows) == Some(0);
         let precedes_exercise =
             self.lesson.tasks.get(self.task_index + 1).is_some_and(|next| next.kind == TaskKind::Act);
-        self.page == Page::Text && has_no_trail && precedes_exercise && self.facts().config.secret
+        self.page == Page::Text && has_no_trail && precedes_exercise && self.facts().config.hides_bugs
     }
 
     /// The tutorial excerpt on the page.
@@ -110,7 +110,7 @@ impl Runner {
     }
 
     /// The parts that the pages of a task can show.
-    fn task_parts(&self, task: usize) -> Parts {
+    fn task_parts(&self, task: usize) -> ShownParts {
         let extras = self.lesson.extras(task);
         let shards = extras.and_then(|extras| extras.shards.as_ref());
 
@@ -121,7 +121,7 @@ impl Runner {
             focus.message_fields.extend(&spec.message_fields);
         }
 
-        Parts {
+        ShownParts {
             groups: extras.map_or(Vec::new(), |extras| extras.groups.clone()),
             shards: shards
                 .map(|shards| if self.page == Page::Text { shards.before() } else { shards.clone() }),
@@ -130,15 +130,15 @@ impl Runner {
             is_like_lab: self.lesson.is_focused(),
             focus,
             labels: self.labels(task).filter(|label| !label.is_for_twin).collect(),
-            ..Parts::new(self.lesson.show(task).clone())
+            ..ShownParts::new(self.lesson.show(task).clone())
         }
     }
 
     /// The parts to show of the twin, which correspond to those of the main run.
-    fn twin_parts(&self, task: usize, main: &Facts, twin: &Facts) -> Parts {
+    fn twin_parts(&self, task: usize, main: &Facts, twin: &Facts) -> ShownParts {
         let parts = self.task_parts(task);
         let labels = self.labels(task).filter(|label| label.is_for_twin).collect();
-        Parts { show: parts.show.beside(main, twin), labels, ..parts }
+        ShownParts { show: parts.show.for_twin(main, twin), labels, ..parts }
     }
 
     fn labels(&self, task: usize) -> impl Iterator<Item = Arc<Label>> {
@@ -179,7 +179,7 @@ impl Runner {
 
         let mut overview = parts.with_trail(history, moment, &facts);
 
-        if let Some(start) = self.start_of_last_change().filter(|start| history.leads_to(*start, moment)) {
+        if let Some(start) = self.start_of_last_change().filter(|start| history.is_ancestor(*start, moment)) {
             let (before, _) = history.replay(start);
             let overview_before = parts.at(history, start, &before.facts());
             overview.table.mark_changes(&overview_before.table);
@@ -207,11 +207,11 @@ impl Runner {
     /// The moment before the learner's last move or, on a page with a conclusion, before the last beat.
     fn start_of_last_change(&self) -> Option<MomentId> {
         match self.page {
-            Page::Turn => self.moment_before_last_key(),
+            Page::Exercise => self.moment_before_last_key(),
             Page::Answer if self.displayed_turn().is_none() && self.facts().twin.is_none() => {
                 Some(self.played().before(self.beats_done().checked_sub(1)?).moment)
             }
-            Page::Text | Page::Film(_) | Page::Answer | Page::Exam | Page::End => None,
+            Page::Text | Page::Animation(_) | Page::Answer | Page::Exam | Page::End => None,
         }
     }
 
@@ -267,12 +267,12 @@ impl Runner {
         let mut headings = Vec::new();
         for run in self.overviews_by_run(self.task_index).into_iter().filter(|run| run.has_table) {
             for BoardState { table, look, .. } in
-                run.overviews.into_iter().filter(|state| state.look != Look::Bands)
+                run.overviews.into_iter().filter(|state| state.look != StateStyle::Bands)
             {
                 let columns = table
                     .columns
                     .iter()
-                    .filter(|column| look == Look::Table || NOT_ON_CARDS.contains(&column.id));
+                    .filter(|column| look == StateStyle::Table || NOT_ON_CARDS.contains(&column.id));
                 headings.extend(columns.map(|column| catalog.format(&column.heading)));
                 headings.extend(table.grid.columns.iter().map(|column| catalog.format(&column.heading)));
             }

@@ -20,7 +20,7 @@ impl Runner {
         let turn = self.progress[exercise].turn.as_ref()?;
 
         let solution = self.playthrough.played_tasks()[exercise].end();
-        let continues = self.playthrough.run.history().leads_to(solution.moment, self.checkpoint().moment);
+        let continues = self.playthrough.run.history().is_ancestor(solution.moment, self.checkpoint().moment);
         if !continues || !self.concludes_with_own_run(exercise) {
             return None;
         }

@@ -4,9 +4,9 @@
 //! stays on the screen for the conclusion if the conclusion is true of it.
 //!
 //! A *checkpoint* is the state after a *beat*, which is a few commands with one sentence. A `Film` page animates one
-//! beat. The learner's run is their [`Turn`]. A *claim* is an expression that proves a sentence.
+//! beat. The learner's run is their [`LearnerRun`]. A *claim* is an expression that proves a sentence.
 
-use super::{AnimationRange, Page, Runner, Turn};
+use super::{AnimationRange, LearnerRun, Page, Runner};
 use crate::lesson::article;
 use crate::lesson::format::{SpannedExpr, Task, TaskKind};
 use crate::model::Facts;
@@ -23,11 +23,11 @@ impl Runner {
     }
 
     /// The learner's own run, if the diagram shows it.
-    pub(super) fn displayed_turn(&self) -> Option<&Turn> {
-        let turn = self.turn()?;
+    pub(super) fn displayed_turn(&self) -> Option<&LearnerRun> {
+        let turn = self.learner_run()?;
         let is_displayed = match self.page {
-            Page::Text | Page::Film(_) => false,
-            Page::Turn => true,
+            Page::Text | Page::Animation(_) => false,
+            Page::Exercise => true,
             Page::Answer | Page::Exam | Page::End => self.concludes_with_own_run(self.task_index),
         };
         if is_displayed { Some(turn) } else { None }
@@ -43,20 +43,20 @@ impl Runner {
 
     /// Whether the diagram shows the end of the lesson's solution because the conclusion does not hold in the learner's
     /// run. During layout, whether that can happen.
-    pub fn is_elsewhere(&self) -> bool {
+    pub fn shows_authors_solution(&self) -> bool {
         if self.is_measuring_layout {
             return self.task().kind == TaskKind::Act && conclusion_claims(self.task()).next().is_some();
         }
-        let has_acted = self.turn().is_some() && !self.progress().shows_solution;
+        let has_acted = self.learner_run().is_some() && !self.progress().shows_solution;
         self.page == Page::Answer && has_acted && self.displayed_turn().is_none()
     }
 
     /// The facts before the last change, to mark the differences.
     pub fn facts_before(&self) -> Option<Arc<Facts>> {
         match self.page {
-            Page::Film(beat) => Some(self.played().before(beat).facts.clone()),
-            Page::Turn => {
-                let (before, _) = self.turn()?.run.history().replay(self.moment_before_last_key()?);
+            Page::Animation(beat) => Some(self.played().before(beat).facts.clone()),
+            Page::Exercise => {
+                let (before, _) = self.learner_run()?.run.history().replay(self.moment_before_last_key()?);
                 Some(Arc::new(before.facts()))
             }
             Page::Text | Page::Answer | Page::Exam | Page::End => None,
@@ -65,7 +65,7 @@ impl Runner {
 
     /// The part of the run to animate, if the page shows a beat.
     pub fn animated_part(&self) -> Option<AnimationRange<'_>> {
-        let Page::Film(beat) = self.page else { return None };
+        let Page::Animation(beat) = self.page else { return None };
         Some(AnimationRange {
             history: self.playthrough.run.history(),
             from: self.played().before(beat).moment,
@@ -93,17 +93,17 @@ impl Runner {
     /// The index of the beat that led to the state on this page of the task, if any.
     fn newest_beat(&self) -> Option<usize> {
         match self.page {
-            Page::Film(beat) => Some(beat),
+            Page::Animation(beat) => Some(beat),
             Page::Answer => self.task().beats.len().checked_sub(1),
-            Page::Text | Page::Turn | Page::Exam | Page::End => None,
+            Page::Text | Page::Exercise | Page::Exam | Page::End => None,
         }
     }
 
     /// A copy of the run up to the displayed state, for the lab and for *why*.
-    pub fn past(&self) -> Session {
+    pub fn copy_of_run(&self) -> Session {
         match self.displayed_turn() {
-            Some(turn) => turn.run.past(turn.run.history().cursor()),
-            None => self.playthrough.run.past(self.checkpoint().moment),
+            Some(turn) => turn.run.copy_until(turn.run.history().cursor()),
+            None => self.playthrough.run.copy_until(self.checkpoint().moment),
         }
     }
 
@@ -114,7 +114,7 @@ impl Runner {
         if self.page == Page::Text && self.task().kind == TaskKind::Predict {
             return Vec::new();
         }
-        article::executed_lines(quote.excerpt, &self.past())
+        article::executed_lines(quote.excerpt, &self.copy_of_run())
     }
 }
 

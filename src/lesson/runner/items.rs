@@ -3,7 +3,7 @@
 //! [`sheet`](crate::lesson::sheet) wraps the items into rows. Front ends that only print text use
 //! [`Runner::text`] instead.
 //!
-//! An item's role is its [`Tone`]:
+//! An item's role is its [`TextRole`]:
 //!
 //! - `Say` is a question or a heading, `Tell` prose, `Was` gray text from before, and `Keep` a conclusion.
 //! - `Open` is an option that can be chosen. After the answer, an option is the learner's `Answer`, the `Right` one, or
@@ -14,27 +14,27 @@ use super::{Page, Runner};
 use crate::i18n::Language;
 use crate::lesson::format::{Choice, TaskKind};
 use crate::lesson::markup::{Block, Span};
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{Click, SheetItem, TextRole};
 
 // Buttons look like options.
-const SELECTED_BUTTON: Tone = Tone::Open(true);
-const UNSELECTED_BUTTON: Tone = Tone::Open(false);
+const SELECTED_BUTTON: TextRole = TextRole::OpenOption(true);
+const UNSELECTED_BUTTON: TextRole = TextRole::OpenOption(false);
 
 impl Runner {
     /// The items of the current page, in display order.
     pub fn items(&self) -> Vec<SheetItem> {
         let mut items = match self.page {
             Page::Text => self.task_items(),
-            Page::Turn if self.is_mission() => self.mission_items(),
-            Page::Turn => self.exercise_items(),
-            Page::Film(_) if self.ends_with_verdict() => self.answer_items(),
-            Page::Film(_) => self.beat_items(),
+            Page::Exercise if self.is_mission() => self.mission_items(),
+            Page::Exercise => self.exercise_items(),
+            Page::Animation(_) if self.ends_with_verdict() => self.answer_items(),
+            Page::Animation(_) => self.beat_items(),
             Page::Answer => self.answer_items(),
             Page::Exam => self.exam_items(),
             Page::End => return self.end_items(),
         };
         for result in self.search_results() {
-            items.push(SheetItem::new(Tone::Tell, result));
+            items.push(SheetItem::new(TextRole::Explanation, result));
         }
         items
     }
@@ -43,12 +43,12 @@ impl Runner {
     fn task_items(&self) -> Vec<SheetItem> {
         let TaskText { introduction, main } = self.task_text();
         let is_question = self.task().kind == TaskKind::Predict && main.len() == 1;
-        let tone = if is_question { Tone::Say } else { Tone::Tell };
-        let mut items = vec![SheetItem::new(Tone::Tell, introduction), SheetItem::new(tone, main)];
+        let tone = if is_question { TextRole::Important } else { TextRole::Explanation };
+        let mut items = vec![SheetItem::new(TextRole::Explanation, introduction), SheetItem::new(tone, main)];
 
         for (index, option) in self.options().into_iter().enumerate() {
             let is_selected = self.chosen() == Some(index);
-            let item = SheetItem::new(Tone::Open(is_selected), option);
+            let item = SheetItem::new(TextRole::OpenOption(is_selected), option);
             items.push(item.keyed(option_key(index), Click::Option(index)));
         }
         items
@@ -65,11 +65,11 @@ impl Runner {
     fn exercise_items(&self) -> Vec<SheetItem> {
         let mut items = self.task_items();
         items.extend(self.condition_items());
-        if let Some(event_count) = self.counted() {
-            items.push(SheetItem::plain(Tone::Was, self.language.catalog().format(&event_count)));
+        if let Some(event_count) = self.event_score() {
+            items.push(SheetItem::plain(TextRole::Earlier, self.language.catalog().format(&event_count)));
         }
         if let Some(hint) = self.newest_hint() {
-            items.push(SheetItem::new(Tone::Hint, hint).keyed("?", Click::None));
+            items.push(SheetItem::new(TextRole::Hint, hint).keyed("?", Click::None));
         }
         items.extend(self.result_item());
         items
@@ -79,18 +79,19 @@ impl Runner {
     fn result_item(&self) -> Option<SheetItem> {
         if self.is_solved() && !self.is_measuring_layout {
             let text = self.language.catalog().get("story.solved");
-            return Some(SheetItem::plain(Tone::Right, text).keyed("-", Click::None));
+            return Some(SheetItem::plain(TextRole::Right, text).keyed("-", Click::None));
         }
-        self.loss_notice().map(|notice| SheetItem::new(Tone::Keep, notice))
+        self.loss_notice().map(|notice| SheetItem::new(TextRole::Conclusion, notice))
     }
 
     /// The title and the goals of a mission. A hint, or the notice of a played win, takes the place of its introduction.
     fn mission_items(&self) -> Vec<SheetItem> {
-        let mut items = vec![SheetItem::plain(Tone::Say, self.mission_heading().unwrap_or_default())];
+        let mut items =
+            vec![SheetItem::plain(TextRole::Important, self.mission_heading().unwrap_or_default())];
         items.push(match self.newest_hint() {
-            _ if self.has_played_win() => SheetItem::new(Tone::Keep, self.played_win_notice()),
-            Some(hint) => SheetItem::new(Tone::Hint, hint).keyed("?", Click::None),
-            None => SheetItem::new(Tone::Tell, self.fill(&self.task().text, self.initial_facts())),
+            _ if self.has_played_win() => SheetItem::new(TextRole::Conclusion, self.played_win_notice()),
+            Some(hint) => SheetItem::new(TextRole::Hint, hint).keyed("?", Click::None),
+            None => SheetItem::new(TextRole::Explanation, self.fill(&self.task().text, self.initial_facts())),
         });
         items.extend(self.condition_items());
         items
@@ -98,7 +99,7 @@ impl Runner {
 
     fn condition_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        for (index, (mut condition, is_met)) in self.aims().into_iter().enumerate() {
+        for (index, (mut condition, is_met)) in self.conditions().into_iter().enumerate() {
             if !is_met
                 && let Some(reason) = self.why_not_counted(index)
                 && let Some(last) = condition.last_mut()
@@ -108,7 +109,7 @@ impl Runner {
 
             // A solution may break a condition for a while, so it is marked only once the exercise is lost.
             let is_broken = !is_met && self.lost_moves().is_some() && self.held_at_start(index);
-            let tone = if is_broken { Tone::BrokenAim } else { Tone::Aim(is_met) };
+            let tone = if is_broken { TextRole::BrokenCondition } else { TextRole::Condition(is_met) };
             items.push(SheetItem::new(tone, condition).keyed("-", Click::None));
         }
         items
@@ -116,7 +117,7 @@ impl Runner {
 
     /// If a condition holds in a spoiled run, the catalog key of the reason why that does not count.
     fn why_not_counted(&self, condition: usize) -> Option<&'static str> {
-        let turn = self.turn().filter(|turn| turn.attempt.spoiled)?;
+        let turn = self.learner_run().filter(|turn| turn.attempt.is_lost)?;
         let condition = self.task().expect.get(condition).filter(|it| it.is_true(&turn.facts()))?;
         let came_with_mistake = turn.attempt.is_met_by_spoiling_move(condition);
         Some(if came_with_mistake { "exercise.wrong-way" } else { "exercise.too-late" })
@@ -129,7 +130,10 @@ impl Runner {
     /// A reminder of the task and of the learner's answer, while a beat plays.
     fn beat_items(&self) -> Vec<SheetItem> {
         let answer = self.answer_statement().unwrap_or_default();
-        vec![SheetItem::new(Tone::Was, self.task_text().main), SheetItem::new(Tone::Was, answer)]
+        vec![
+            SheetItem::new(TextRole::Earlier, self.task_text().main),
+            SheetItem::new(TextRole::Earlier, answer),
+        ]
     }
 
     /// The question with its marked options, why the learner's answer is wrong, and the conclusion. Below a caption,
@@ -138,23 +142,23 @@ impl Runner {
         let task = self.task();
         let mut items = Vec::new();
         if task.kind == TaskKind::Predict && !self.ends_with_verdict() {
-            items.push(SheetItem::new(Tone::Tell, self.task_text().main));
+            items.push(SheetItem::new(TextRole::Explanation, self.task_text().main));
         }
         for (index, option) in task.options.iter().enumerate() {
             items.push(self.marked_option(index, option));
         }
         if self.ends_with_verdict() {
-            items.retain(|item| item.tone != Tone::Past);
+            items.retain(|item| item.role != TextRole::OtherOption);
         }
 
         if let Some(chosen) = self.chosen()
             && self.correct_option() != Some(chosen)
         {
-            items.push(SheetItem::new(Tone::Tell, self.why_wrong(chosen)));
+            items.push(SheetItem::new(TextRole::Explanation, self.why_wrong(chosen)));
         }
 
         for paragraph in self.outcome() {
-            let tone = if paragraph.is_conclusion() { Tone::Keep } else { Tone::Tell };
+            let tone = if paragraph.is_conclusion() { TextRole::Conclusion } else { TextRole::Explanation };
             items.push(SheetItem::new(tone, paragraph.blocks));
         }
         items
@@ -165,10 +169,10 @@ impl Runner {
         let is_chosen = self.chosen() == Some(index);
         let is_correct = self.correct_option() == Some(index);
         let (tone, label_key) = match (is_chosen, is_correct) {
-            (true, true) => (Tone::Answer(is_correct), Some("diagram.mine-right")),
-            (true, false) => (Tone::Answer(is_correct), Some("diagram.mine")),
-            (false, true) => (Tone::Right, Some("diagram.right")),
-            (false, false) => (Tone::Past, None),
+            (true, true) => (TextRole::Answer(is_correct), Some("diagram.mine-right")),
+            (true, false) => (TextRole::Answer(is_correct), Some("diagram.mine")),
+            (false, true) => (TextRole::Right, Some("diagram.right")),
+            (false, false) => (TextRole::OtherOption, None),
         };
 
         let mut blocks = self.fill(&option.text, self.initial_facts());
@@ -190,8 +194,8 @@ impl Runner {
     /// The exam question, or its answer. The question is about the correct protocol, which the picture may not show.
     fn exam_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        if self.page == Page::Exam && self.has_cluster() && !self.facts().broken.is_empty() {
-            items.push(SheetItem::plain(Tone::Was, self.language.catalog().get("exam.broken-run")));
+        if self.page == Page::Exam && self.has_cluster() && !self.facts().injected_bugs.is_empty() {
+            items.push(SheetItem::plain(TextRole::Earlier, self.language.catalog().get("exam.broken-run")));
         }
         items.extend(self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));
         items
@@ -203,14 +207,14 @@ impl Runner {
         let mut items = self.exam_items();
         if items.is_empty() {
             let (heading, summary) = self.summary();
-            items.push(SheetItem::marked(Tone::Right, catalog.get("course.lesson-done")));
-            items.push(SheetItem::plain(Tone::Was, heading));
-            items.push(SheetItem::plain(Tone::Keep, summary));
+            items.push(SheetItem::marked(TextRole::Right, catalog.get("course.lesson-done")));
+            items.push(SheetItem::plain(TextRole::Earlier, heading));
+            items.push(SheetItem::plain(TextRole::Conclusion, summary));
         }
 
         if let Some(next) = self.next {
             if let Some(question) = self.open_question() {
-                items.push(SheetItem::plain(Tone::Say, question));
+                items.push(SheetItem::plain(TextRole::Important, question));
             }
             let next_button = SheetItem::plain(SELECTED_BUTTON, next.announcement(catalog));
             items.push(next_button.keyed("space", Click::Next));
@@ -235,8 +239,8 @@ impl Runner {
     }
 
     /// The text that precedes the current beat.
-    pub fn before(&self) -> Vec<Block> {
-        let Page::Film(beat) = self.page else { return Vec::new() };
+    pub fn previous_text(&self) -> Vec<Block> {
+        let Page::Animation(beat) = self.page else { return Vec::new() };
         if beat > 0 {
             return self.beat_text(beat - 1);
         }
@@ -248,7 +252,7 @@ impl Runner {
     /// The text of the task. Only a question or an exercise has an introduction.
     fn task_text(&self) -> TaskText {
         let blocks = self.fill(&self.task().text, self.initial_facts());
-        if self.task().kind == TaskKind::Predict || self.page == Page::Turn {
+        if self.task().kind == TaskKind::Predict || self.page == Page::Exercise {
             TaskText::split(blocks)
         } else {
             TaskText::without_introduction(blocks)
@@ -276,7 +280,7 @@ impl TaskText {
     /// If the last paragraph ends with a question, the paragraphs before it become the introduction.
     fn split(mut blocks: Vec<Block>) -> TaskText {
         let last_span = blocks.last().and_then(|block| block.spans.last());
-        let ends_with_question = last_span.is_some_and(|span| span.words.trim_end().ends_with(['?', '？']));
+        let ends_with_question = last_span.is_some_and(|span| span.text.trim_end().ends_with(['?', '？']));
         if !ends_with_question {
             return TaskText::without_introduction(blocks);
         }

@@ -16,7 +16,7 @@ pub(crate) struct KeptMoves {
 impl Runner {
     /// The moves in the current task, if it is an exercise.
     pub(crate) fn kept_moves(&self) -> Option<KeptMoves> {
-        let turn = self.turn().filter(|_| !self.lesson.is_mission(self.task_index))?;
+        let turn = self.learner_run().filter(|_| !self.lesson.is_mission(self.task_index))?;
         let history = turn.run.history();
 
         // The learner's run begins with the events of the lesson.
@@ -35,7 +35,7 @@ impl Runner {
 
         let mut turn = self.new_turn(index);
         for event in &moves.events {
-            if turn.run.act(event, &mut |_| {}).is_err() {
+            if turn.run.apply(event, &mut |_| {}).is_err() {
                 return;
             }
         }

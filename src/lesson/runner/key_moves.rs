@@ -1,8 +1,8 @@
 //! The move that each key of an exercise makes now. The keys, their labels and the hints all ask here.
 
-use super::{Runner, Turn};
+use super::{LearnerRun, Runner};
 use crate::lesson::way::moves::{key_verb, request_value};
-use crate::model::{Event, Groups, MessageId, NodeId, NodeSet, UiText};
+use crate::model::{Event, MessageId, NodeId, NodeSet, PartitionGroups, UiText};
 use crate::sim::script::ScriptCommand;
 
 impl Runner {
@@ -13,19 +13,19 @@ impl Runner {
         node: NodeId,
         message: Option<MessageId>,
     ) -> Result<Event, UiText> {
-        let turn = self.turn().ok_or_else(|| UiText::plain("lesson.not-your-turn"))?;
+        let turn = self.learner_run().ok_or_else(|| UiText::plain("lesson.not-your-turn"))?;
         let event = self.intended_move(turn, verb, node, message);
         let event = event.map_err(|reason| UiText::plain(reason).with("node", node))?;
 
         self.lesson.allows(self.task_index, &ScriptCommand::from(event.clone()))?;
-        turn.run.present().check(&event)?;
+        turn.run.cluster().check(&event)?;
         Ok(event)
     }
 
     /// The move whether or not the task allows it. An error is the catalog key of a reason.
     fn intended_move(
         &self,
-        turn: &Turn,
+        turn: &LearnerRun,
         verb: &str,
         node: NodeId,
         message: Option<MessageId>,
@@ -39,7 +39,7 @@ impl Runner {
             "cut" if facts.nodes.len() == 1 => Err("exercise.no-links"),
             "cut" => {
                 let sides = vec![NodeSet::from_iter([node]), facts.config.others(node).collect()];
-                Ok(Event::Partition(Groups(sides)))
+                Ok(Event::Partition(PartitionGroups(sides)))
             }
             "restart" if state.up => Err("notice.none-down"),
             "restart" => Ok(Event::Restart(node)),
@@ -49,12 +49,15 @@ impl Runner {
             "request" => Ok(Event::Request(node, request_value(&self.lesson, self.task(), node))),
             "fire" => {
                 // Any other timer is preferred to a heartbeat.
-                let (timer, _) =
-                    state.timers.iter().min_by_key(|(timer, _)| timer.beats).ok_or("notice.no-timer")?;
+                let (timer, _) = state
+                    .timers
+                    .iter()
+                    .min_by_key(|(timer, _)| timer.is_heartbeat)
+                    .ok_or("notice.no-timer")?;
                 // An injected bug may let the timer name a node at random.
-                let choices: Vec<NodeId> = turn.run.present().choices(timer).iter().collect();
+                let choices: Vec<NodeId> = turn.run.cluster().timeout_choices(timer).iter().collect();
                 let choice = choices.get(facts.step as usize % choices.len().max(1));
-                Ok(Event::Fire(node, timer, choice.copied()))
+                Ok(Event::Timeout(node, timer, choice.copied()))
             }
             _ => Err("notice.unknown-key"),
         }

@@ -24,7 +24,7 @@ impl Runner {
         let fields = self.lesson.setup.profile().fields.iter();
         for hidden in fields.filter(|field| !show.fields.contains(field)) {
             for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
-                self.leave_out(hidden.word, sentence);
+                self.leave_out(hidden.why_name, sentence);
             }
         }
         Some(explanation)
@@ -37,7 +37,7 @@ impl Runner {
 
         // A ballot such as `1.n4` may also be part of a message's label.
         let text = outcome.clause(self.language.catalog());
-        let has_ballot = self.lesson.setup.config.all().any(|node| text.contains(&format!(".{node}")));
+        let has_ballot = self.lesson.setup.config.node_ids().any(|node| text.contains(&format!(".{node}")));
         if has_ballot {
             return None;
         }

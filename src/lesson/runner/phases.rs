@@ -6,22 +6,22 @@
 use super::Runner;
 use crate::history::MomentId;
 use crate::model::{Event, MessageId, UiText};
-use crate::session::Stop;
+use crate::session::CommandError;
 use crate::sim::script::ScriptCommand;
 
 impl Runner {
     /// Delivers the oldest message, and the others of its phase in the lab.
-    pub(crate) fn deliver_phase(&mut self) -> Result<(), Stop> {
-        self.deliver_all(self.turn().map_or(Vec::new(), |turn| turn.run.phase_deliveries()))
+    pub(crate) fn deliver_phase(&mut self) -> Result<(), CommandError> {
+        self.deliver_all(self.learner_run().map_or(Vec::new(), |turn| turn.run.phase_deliveries()))
     }
 
     /// Delivers a message, and the others of its broadcast.
-    pub(crate) fn deliver_broadcast(&mut self, first: Option<MessageId>) -> Result<(), Stop> {
-        self.deliver_all(self.turn().map_or(Vec::new(), |turn| turn.run.broadcast_deliveries(first)))
+    pub(crate) fn deliver_broadcast(&mut self, first: Option<MessageId>) -> Result<(), CommandError> {
+        self.deliver_all(self.learner_run().map_or(Vec::new(), |turn| turn.run.broadcast_deliveries(first)))
     }
 
     /// Stops as soon as the exercise is solved.
-    fn deliver_all(&mut self, deliveries: Vec<Event>) -> Result<(), Stop> {
+    fn deliver_all(&mut self, deliveries: Vec<Event>) -> Result<(), CommandError> {
         if deliveries.is_empty() {
             return Err(UiText::plain("exercise.no-phase").into());
         }
@@ -54,7 +54,7 @@ impl Runner {
 
     /// The state before the learner's last key, or `None` if they have not moved.
     pub(super) fn moment_before_last_key(&self) -> Option<MomentId> {
-        let history = self.turn()?.run.history();
+        let history = self.learner_run()?.run.history();
         let later_moves = self.moves_of_last_key().checked_sub(1)?;
         let first_move = history.path(history.cursor()).into_iter().nth_back(later_moves as usize)?;
         Some(history.moment(first_move)?.parent)
@@ -78,6 +78,6 @@ impl Runner {
     }
 
     fn move_count(&self) -> u64 {
-        self.turn().map_or(0, |turn| turn.attempt.events())
+        self.learner_run().map_or(0, |turn| turn.attempt.events())
     }
 }

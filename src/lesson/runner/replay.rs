@@ -4,13 +4,13 @@
 //! and takes the place of the only beat of the next task. If there is nothing to replay, the author's beat stays.
 
 use super::Runner;
-use crate::account::AccountReader;
-use crate::history::commands::Scheduled;
+use crate::account::StepDescriber;
+use crate::history::commands::ScheduledEventStyle;
 use crate::history::{HistoryReader, MomentId};
 use crate::lesson::markup::{Block, paragraph};
 use crate::lesson::playthrough::{Checkpoint, PlayedTask};
 use crate::model::{Event, Facts, Rule};
-use crate::session::{Session, Stop};
+use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 use std::sync::Arc;
 
@@ -29,9 +29,9 @@ impl Runner {
         let start = self.playthrough.played_tasks()[mission].begin.moment;
         let Ok(played) = replay_without_bugs(&mut self.playthrough.run, start, &moves) else { return };
 
-        let last_step = AccountReader::new(self.playthrough.run.history()).read(played.end().moment);
+        let last_step = StepDescriber::new(self.playthrough.run.history()).read(played.end().moment);
         self.progress_mut().replay_end = last_step;
-        self.playthrough.scenes[self.task_index] = played;
+        self.playthrough.played_tasks[self.task_index] = played;
     }
 
     /// The moves of the winning run, including the first in which a bug acted. `None` if there is no such move,
@@ -40,14 +40,14 @@ impl Runner {
         let turn = self.progress[mission].turn.as_ref()?;
         let progress = turn.attempt.mission.as_ref().filter(|progress| !progress.has_played_ending)?;
         let history = turn.run.history();
-        let (_, path) = history.route(progress.start, progress.solved_at()?);
+        let (_, path) = history.path_between(progress.start, progress.solved_at()?);
 
         let mut reader = HistoryReader::new(history, progress.start);
         let mut moves = Vec::new();
         for moment in path {
-            moves.push(history.commands_for(&[moment], Scheduled::Counted));
-            let step = reader.read(history, moment)?;
-            if step.reasons.iter().any(|reason| reason.broken.is_some()) {
+            moves.push(history.commands_for(&[moment], ScheduledEventStyle::StepCount));
+            let step = reader.move_to(history, moment)?;
+            if step.reasons.iter().any(|reason| reason.bug.is_some()) {
                 return Some(moves);
             }
         }
@@ -78,19 +78,23 @@ impl Runner {
     }
 }
 
-fn replay_without_bugs(run: &mut Session, start: MomentId, moves: &[Move]) -> Result<PlayedTask, Stop> {
+fn replay_without_bugs(
+    run: &mut Session,
+    start: MomentId,
+    moves: &[Move],
+) -> Result<PlayedTask, CommandError> {
     run.run(ScriptCommand::Goto(start as u64), &mut |_| {})?;
-    for bug in run.facts().broken {
-        run.act(&Event::Mend(bug), &mut |_| {})?;
+    for bug in run.facts().injected_bugs {
+        run.apply(&Event::FixBug(bug), &mut |_| {})?;
     }
 
     let (skipped, animated) = moves.split_at(moves.len().saturating_sub(MAX_ANIMATED_EVENTS));
     let begin = repeat(run, skipped)?;
     let end = repeat(run, animated)?;
-    Ok(PlayedTask { begin, beats: vec![end] })
+    Ok(PlayedTask { begin, after_beats: vec![end] })
 }
 
-fn repeat(run: &mut Session, moves: &[Move]) -> Result<Checkpoint, Stop> {
+fn repeat(run: &mut Session, moves: &[Move]) -> Result<Checkpoint, CommandError> {
     for command in moves.concat() {
         run.run(command, &mut |_| {})?;
     }

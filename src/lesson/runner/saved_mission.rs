@@ -3,8 +3,8 @@
 //! A goal builds on the state that the one before it has left, so goals are never restored without a run that reaches
 //! them. If the learner's moves no longer do, because the lesson has changed, the author's solution supplies that run.
 
-use super::{Runner, Turn};
-use crate::history::commands::Scheduled;
+use super::{LearnerRun, Runner};
+use crate::history::commands::ScheduledEventStyle;
 use crate::lesson::mission::saved::SavedMission;
 use crate::lesson::mission::{MissionProgress, solved_key};
 use crate::lesson::record::LessonRecord;
@@ -14,19 +14,23 @@ use crate::sim::script::ScriptCommand;
 impl Runner {
     /// The number of goals that are reached in the current task.
     pub(crate) fn goals_reached(&self) -> usize {
-        self.turn().map_or(0, Turn::goals_reached)
+        self.learner_run().map_or(0, LearnerRun::goals_reached)
     }
 
     /// Records the mission if more goals are reached than before. The learner's run may be lent to the lab.
     pub(super) fn record_new_goals(&mut self, reached_before: usize, lent_run: Option<&Session>) {
-        let (Some(turn), Some(progress)) = (self.turn(), self.mission_progress()) else { return };
+        let (Some(turn), Some(progress)) = (self.learner_run(), self.mission_progress()) else { return };
         if progress.reached_count() <= reached_before {
             return;
         }
 
         let history = lent_run.unwrap_or(&turn.run).history();
-        let (_, path) = history.route(progress.start, history.cursor());
-        let moves = history.commands_for(&path, Scheduled::Counted).iter().map(ToString::to_string).collect();
+        let (_, path) = history.path_between(progress.start, history.cursor());
+        let moves = history
+            .commands_for(&path, ScheduledEventStyle::StepCount)
+            .iter()
+            .map(ToString::to_string)
+            .collect();
         let saved = SavedMission {
             play: self.progress().mission_play,
             reached: progress.reached,
@@ -105,7 +109,7 @@ impl Runner {
     }
 
     /// `None` if the saved moves are impossible or do not reach the saved goals.
-    fn saved_turn(&self, index: usize, saved: &SavedMission) -> Option<Turn> {
+    fn saved_turn(&self, index: usize, saved: &SavedMission) -> Option<LearnerRun> {
         let task = &self.lesson.tasks[index];
         // A goal may have been cut since. A chained mission can tell from the moves which of the others they reach.
         let is_chained = self.lesson.mission(index)?.is_chained;
@@ -129,22 +133,23 @@ impl Runner {
     }
 
     /// The solution, up to the step that reaches this many goals. `None` if that step also solves the mission.
-    fn turn_of_solution(&self, index: usize, goals: usize) -> Option<Turn> {
+    fn turn_of_solution(&self, index: usize, goals: usize) -> Option<LearnerRun> {
         let task = &self.lesson.tasks[index];
         let mut solution = self.new_turn(index).run;
         let mut turn = self.new_turn(index);
 
         // One command may pass several goals, so a second run repeats it step by step.
-        for command in task.lines() {
+        for command in task.commands() {
             let earlier = solution.history().cursor();
-            solution.run(command.line.clone(), &mut |_| {}).ok()?;
+            solution.run(command.command.clone(), &mut |_| {}).ok()?;
             let history = solution.history();
-            let (fork, path) = history.route(earlier, history.cursor());
+            let (fork, path) = history.path_between(earlier, history.cursor());
 
             let undone = history.depth(earlier) - history.depth(fork);
             let back = (undone > 0).then_some(ScriptCommand::Back(undone));
-            let moves =
-                path.into_iter().flat_map(|moment| history.commands_for(&[moment], Scheduled::Counted));
+            let moves = path
+                .into_iter()
+                .flat_map(|moment| history.commands_for(&[moment], ScheduledEventStyle::StepCount));
             for step in back.into_iter().chain(moves) {
                 if turn.goals_reached() >= goals {
                     return turn.attempt.reached.is_none().then_some(turn);
@@ -157,12 +162,12 @@ impl Runner {
     }
 }
 
-impl Turn {
+impl LearnerRun {
     /// If the author's solution has replaced the saved moves, its last step may stand for the played one.
     fn restore_played_moves(&mut self, saved: &SavedMission) {
         let Some(progress) = &mut self.attempt.mission else { return };
         let history = self.run.history();
-        let (_, path) = history.route(progress.start, history.cursor());
+        let (_, path) = history.path_between(progress.start, history.cursor());
 
         progress.played_moves.extend(saved.played_after.and_then(|steps| path.get(steps).or(path.last())));
         progress.has_played_ending = saved.played_ending && progress.kept_goals() > 0;

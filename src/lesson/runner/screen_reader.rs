@@ -3,7 +3,7 @@
 //! A lesson may show a *twin* beside its own run: a second run of the same commands, for comparison.
 
 use super::Runner;
-use crate::diagram::{Diagram, Show, change, chart};
+use crate::diagram::{Diagram, Visibility, change, chart};
 use crate::model::{Distribution, Facts, UiText};
 use std::sync::Arc;
 
@@ -17,16 +17,16 @@ impl Runner {
         let after = self.facts();
         let show = self.lesson.show(self.task_index);
 
-        let mut lines = self.changes_in_run(MAIN_RUN, before, &after, &show.beside(&after, &after));
+        let mut lines = self.changes_in_run(MAIN_RUN, before, &after, &show.for_twin(&after, &after));
         if let (Some(twin_before), Some(twin_after)) = (&before.twin, &after.twin) {
-            let twin_show = show.beside(&after, twin_after);
+            let twin_show = show.for_twin(&after, twin_after);
             lines.extend(self.changes_in_run(TWIN_RUN, twin_before, twin_after, &twin_show));
         }
         lines
     }
 
     /// The changes between two states of one run, below its name if it has one. Empty if nothing has changed.
-    fn changes_in_run(&self, run: usize, before: &Facts, after: &Facts, show: &Show) -> Vec<String> {
+    fn changes_in_run(&self, run: usize, before: &Facts, after: &Facts, show: &Visibility) -> Vec<String> {
         let catalog = self.language.catalog();
         let mut lines = change::lines(&Diagram::of(before, show), &Diagram::of(after, show), catalog);
         if !lines.is_empty()
@@ -56,21 +56,21 @@ impl Runner {
     fn run_name(&self, run: usize) -> Option<&str> {
         let twin = self.lesson.twin_at(self.task_index)?;
         let names = twin.sides.get(self.language.catalog().language)?;
-        Some(names.get(run)?.written.get_ref())
+        Some(names.get(run)?.source.get_ref())
     }
 
     /// The results of a measurement, one line per option.
     pub(crate) fn measured(&self) -> Vec<String> {
         let facts = self.facts();
-        let Some(chart) = &facts.chart else { return Vec::new() };
-        let distributions = &chart.spreads;
+        let Some(shown_measurement) = &facts.shown_measurement else { return Vec::new() };
+        let distributions = &shown_measurement.distributions;
         distributions.iter().map(|distribution| self.distribution_line(distribution)).collect()
     }
 
     /// The median and the 99th percentile of a number. Any other result is worded as in the chart.
     fn distribution_line(&self, distribution: &Distribution) -> String {
         let catalog = self.language.catalog();
-        let text = match distribution.ranks.map(|ranks| ranks.map(chart::number)) {
+        let text = match distribution.quantiles.map(|ranks| ranks.map(chart::number)) {
             Some([_min, median, p99, _max]) if !distribution.is_flag => {
                 UiText::plain("measure.plain").with("median", median).with("p99", p99)
             }

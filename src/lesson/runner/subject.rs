@@ -24,7 +24,7 @@ impl TaskPath<'_> {
     pub fn has_forced_timeout(&self, beats: usize) -> bool {
         let path = self.history.path(self.moments[beats]);
         let mut moments = path.into_iter().filter_map(|id| self.history.moment(id));
-        moments.any(|moment| matches!(moment.event, Event::Fire(..)) && !moment.scheduled)
+        moments.any(|moment| matches!(moment.event, Event::Timeout(..)) && !moment.is_scheduled)
     }
 }
 
@@ -32,8 +32,8 @@ impl TaskPath<'_> {
 /// mean other messages.
 fn messages_along(history: &History, stops: &[MomentId]) -> Vec<MessageId> {
     let mut messages = Vec::new();
-    for ends in stops.windows(2).take_while(|ends| history.leads_to(ends[0], ends[1])) {
-        let (_, moments) = history.route(ends[0], ends[1]);
+    for ends in stops.windows(2).take_while(|ends| history.is_ancestor(ends[0], ends[1])) {
+        let (_, moments) = history.path_between(ends[0], ends[1]);
         messages.extend(moments.into_iter().filter_map(|moment| history.moment(moment)?.event.message()));
     }
     messages.sort_unstable();
@@ -59,8 +59,8 @@ impl Runner {
     /// The number of beats that have led to the current page.
     pub(super) fn beats_done(&self) -> usize {
         match self.page {
-            Page::Text | Page::Turn => 0,
-            Page::Film(beat) => (beat + 1).min(self.played().after_beats().len()),
+            Page::Text | Page::Exercise => 0,
+            Page::Animation(beat) => (beat + 1).min(self.played().after_beats().len()),
             Page::Answer | Page::Exam | Page::End => self.played().after_beats().len(),
         }
     }
@@ -88,8 +88,8 @@ impl Runner {
         let recent_after = match self.page {
             _ if earlier_rows.is_some_and(|rows| rows > 0) => 0,
             Page::Text => origin,
-            Page::Film(_) => before_last_beat,
-            Page::Turn | Page::Answer | Page::Exam | Page::End => before_beats,
+            Page::Animation(_) => before_last_beat,
+            Page::Exercise | Page::Answer | Page::Exam | Page::End => before_beats,
         };
         let span = TrailSpan {
             after: history.depth(origin),

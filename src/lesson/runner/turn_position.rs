@@ -2,8 +2,8 @@
 
 use super::{Page, Runner};
 use crate::history::MomentId;
-use crate::history::commands::Scheduled;
-use crate::session::{Session, Stop};
+use crate::history::commands::ScheduledEventStyle;
+use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 use serde::{Deserialize, Serialize};
 
@@ -23,11 +23,12 @@ pub(crate) struct TurnPosition {
 impl Runner {
     /// The position in the current task, if it is the learner's turn. Their run may be lent to the lab.
     pub(crate) fn turn_position(&self, lent_run: Option<&Session>) -> Option<TurnPosition> {
-        let turn = self.turn().filter(|_| self.page == Page::Turn)?;
+        let turn = self.learner_run().filter(|_| self.page == Page::Exercise)?;
         let run = lent_run.unwrap_or(&turn.run);
         let path = self.own_path(run);
 
-        let commands = |moment: &MomentId| run.history().commands_for(&[*moment], Scheduled::Counted);
+        let commands =
+            |moment: &MomentId| run.history().commands_for(&[*moment], ScheduledEventStyle::StepCount);
         let played_moves = self.mission_progress().map_or(&[][..], |progress| &progress.played_moves);
         Some(TurnPosition {
             lesson: self.lesson.record_name(),
@@ -44,13 +45,13 @@ impl Runner {
     /// The steps of a run since the start of the task.
     fn own_path(&self, run: &Session) -> Vec<MomentId> {
         let lesson_steps = self.playthrough.run.history().depth(self.played().begin.moment);
-        let (_, path) = run.history().route(0, run.history().cursor());
+        let (_, path) = run.history().path_between(0, run.history().cursor());
         path.into_iter().skip(lesson_steps as usize).collect()
     }
 
     /// Whether the page is the turn to which a position belongs.
     pub(crate) fn is_in_turn_of(&self, position: &TurnPosition) -> bool {
-        self.page == Page::Turn
+        self.page == Page::Exercise
             && self.lesson.record_name() == position.lesson
             && *self.task().id.get_ref() == position.task
             && self.progress().mission_play == position.play
@@ -72,7 +73,11 @@ impl Runner {
 }
 
 /// Goes back through the last steps of a run to where the wanted ones differ, and takes the rest of those.
-fn replace_steps(run: &mut Session, taken: &[Vec<String>], wanted: &[Vec<String>]) -> Result<(), Stop> {
+fn replace_steps(
+    run: &mut Session,
+    taken: &[Vec<String>],
+    wanted: &[Vec<String>],
+) -> Result<(), CommandError> {
     let common = taken.iter().zip(wanted).take_while(|(taken, wanted)| taken == wanted).count();
     if common < taken.len() {
         run.run(ScriptCommand::Back((taken.len() - common) as u64), &mut |_| {})?;

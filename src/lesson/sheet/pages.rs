@@ -4,7 +4,7 @@
 //! or a question with its options.
 //! Only one that is longer than a page is itself divided.
 
-use super::{Click, Compactness, SheetItem, SheetRow, Tone, wrap_items};
+use super::{Click, Compactness, SheetItem, SheetRow, TextRole, wrap_items};
 
 type Passage = Vec<SheetRow>;
 
@@ -15,7 +15,7 @@ pub(crate) fn paginate(items: &[SheetItem], columns: usize, room: usize) -> Vec<
     // Options that are neither chosen nor correct are not worth another page.
     if height(&passages) > room {
         for passage in &mut passages {
-            passage.retain(|row| row.tone != Tone::Past);
+            passage.retain(|row| row.role != TextRole::OtherOption);
         }
     }
 
@@ -54,7 +54,7 @@ fn height(passages: &[Passage]) -> usize {
 
 /// The rows of a page, with an empty one between its passages if there is room for all of those.
 fn spaced(passages: &[Passage], room: usize) -> Vec<SheetRow> {
-    let with_gaps = passages.join(&SheetRow::empty(Tone::Tell, 0, Click::None));
+    let with_gaps = passages.join(&SheetRow::empty(TextRole::Explanation, 0, Click::None));
     if with_gaps.len() <= room { with_gaps } else { passages.concat() }
 }
 
@@ -69,27 +69,29 @@ fn groups(items: &[SheetItem]) -> Vec<Vec<SheetItem>> {
         // An item with a key or a mark is not divided.
         let paragraphs = item.blocks.chunk_by(|_, next| !item.key.is_empty() || next.is_table_row());
         parts.extend(
-            paragraphs.map(|blocks| SheetItem::new(item.tone, blocks.to_vec()).keyed(&item.key, item.click)),
+            paragraphs.map(|blocks| SheetItem::new(item.role, blocks.to_vec()).keyed(&item.key, item.click)),
         );
     }
-    parts.chunk_by(|item, next| belong_together(item.tone, next.tone)).map(<[SheetItem]>::to_vec).collect()
+    parts.chunk_by(|item, next| belong_together(item.role, next.role)).map(<[SheetItem]>::to_vec).collect()
 }
 
-fn belong_together(tone: Tone, next: Tone) -> bool {
-    let is_aim = |tone| matches!(tone, Tone::Aim(_) | Tone::BrokenAim | Tone::NewRule);
-    let leads_to_option = next.is_option() && (tone.is_option() || tone == Tone::Say);
-    leads_to_option || (is_aim(next) && (is_aim(tone) || tone == Tone::Say))
+fn belong_together(tone: TextRole, next: TextRole) -> bool {
+    let is_aim =
+        |tone| matches!(tone, TextRole::Condition(_) | TextRole::BrokenCondition | TextRole::NewRule);
+    let leads_to_option = next.is_option() && (tone.is_option() || tone == TextRole::Important);
+    leads_to_option || (is_aim(next) && (is_aim(tone) || tone == TextRole::Important))
 }
 
 fn rows_of(group: &[SheetItem], columns: usize) -> Passage {
     // A conclusion begins at the same margin as all other prose, so it is wrapped like that.
     if let [conclusion] = group
-        && conclusion.tone == Tone::Keep
+        && conclusion.role == TextRole::Conclusion
     {
-        let rows = rows_of(&[SheetItem { tone: Tone::Tell, ..conclusion.clone() }], columns);
-        return rows.into_iter().map(|row| SheetRow { tone: Tone::Keep, ..row }).collect();
+        let rows = rows_of(&[SheetItem { role: TextRole::Explanation, ..conclusion.clone() }], columns);
+        return rows.into_iter().map(|row| SheetRow { role: TextRole::Conclusion, ..row }).collect();
     }
     // An empty row sets a table off from the paragraph before it.
-    let compactness = if group.iter().all(is_table) { Compactness::Some } else { Compactness::NO_EMPTY_ROWS };
+    let compactness =
+        if group.iter().all(is_table) { Compactness::FewEmptyRows } else { Compactness::NO_EMPTY_ROWS };
     wrap_items(&Vec::from_iter(group), columns, compactness)
 }

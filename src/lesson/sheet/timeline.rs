@@ -26,20 +26,20 @@ pub(super) fn stretched(blocks: &[Block], columns: usize) -> Vec<Block> {
     let mut blocks = blocks.to_vec();
     for block in blocks.iter_mut().filter(|block| is_bar(block)) {
         if let Some(bar) = block.spans.last_mut() {
-            bar.words = bar.words.chars().map(|ch| widened(ch, factor)).collect();
+            bar.text = bar.text.chars().map(|ch| widened(ch, factor)).collect();
         }
     }
     blocks
 }
 
 fn cell_width(cell: &[Span]) -> usize {
-    cell.iter().map(|span| width(&span.words)).sum()
+    cell.iter().map(|span| width(&span.text)).sum()
 }
 
 /// Whether a block is a row of a timeline: a label and a bar.
 fn is_bar(block: &Block) -> bool {
     let [_label, [bar]] = block.cells()[..] else { return false };
-    bar.style.code && bar.words.trim_start_matches('·').starts_with('├')
+    bar.style.code && bar.text.trim_start_matches('·').starts_with('├')
 }
 
 /// A character of a bar, padded to `factor` columns with the line that continues it. The end of a bar is not padded.

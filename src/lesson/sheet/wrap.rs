@@ -1,6 +1,6 @@
 //! Wraps styled text into lines.
 
-use crate::i18n::text_layout::{width, wrap_looks};
+use crate::i18n::text_layout::{width, wrap_styled};
 use crate::lesson::markup::{Block, Span, Style};
 
 /// The pieces of text in one row of the screen, each with its style.
@@ -20,6 +20,6 @@ pub(super) fn wrap_paragraph(block: &Block, columns: usize) -> Vec<StyledLine> {
 }
 
 pub(super) fn wrap_spans(spans: &[Span], columns: usize) -> Vec<StyledLine> {
-    let unwrapped: StyledLine = spans.iter().map(|span| (span.words.clone(), span.style)).collect();
-    wrap_looks(&unwrapped, columns)
+    let unwrapped: StyledLine = spans.iter().map(|span| (span.text.clone(), span.style)).collect();
+    wrap_styled(&unwrapped, columns)
 }

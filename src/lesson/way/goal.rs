@@ -8,7 +8,7 @@ use super::moves::request_value;
 use crate::expr::CompiledExpr;
 use crate::lesson::format::SpannedExpr;
 use crate::model::{Command, Diagnostic, Facts, NodeId, NodeSet};
-use crate::search::{Reads, SearchGoal, Targets};
+use crate::search::{ConditionSet, GoalDependencies, SearchGoal};
 
 /// The indexes of what a search can find in a state.
 pub(super) const SOLVED: usize = 0;
@@ -75,14 +75,14 @@ fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
 }
 
 impl SearchGoal for Exercise {
-    fn reads(&self) -> Reads {
-        let mut combined = Reads::default();
-        for reads in self.searched_expressions().map(SearchGoal::reads) {
+    fn dependencies(&self) -> GoalDependencies {
+        let mut combined = GoalDependencies::default();
+        for reads in self.searched_expressions().map(SearchGoal::dependencies) {
             combined.nodes |= reads.nodes;
             combined.messages |= reads.messages;
-            combined.rules |= reads.rules;
+            combined.applied_rules |= reads.applied_rules;
             combined.last_rules |= reads.last_rules;
-            combined.counts |= reads.counts;
+            combined.step_and_message_counts |= reads.step_and_message_counts;
         }
         combined
     }
@@ -96,23 +96,23 @@ impl SearchGoal for Exercise {
         names.any(|name| name.parse::<NodeId>().is_err() && !PLAIN_FACTS.contains(&name.as_str()))
     }
 
-    fn request_to(&self, node: NodeId) -> Option<Command> {
+    fn fixed_command_for(&self, node: NodeId) -> Option<Command> {
         Some(request_value(&self.lesson, self.task(), node))
     }
 
-    fn dead_end(&self) -> Option<usize> {
+    fn dead_end_index(&self) -> Option<usize> {
         Some(SPOILED)
     }
 
     /// All conditions together are a single target.
-    fn count(&self) -> usize {
+    fn condition_count(&self) -> usize {
         1
     }
 
-    fn met(&self, facts: Facts) -> Result<Targets, Diagnostic> {
+    fn met_conditions(&self, facts: Facts) -> Result<ConditionSet, Diagnostic> {
         if self.searched_avoid().is_some_and(|avoid| holds(avoid, &facts)) {
-            return Ok(Targets::default().with(SPOILED));
+            return Ok(ConditionSet::default().with(SPOILED));
         }
-        Ok(Targets::first(self.is_met(&facts).into()))
+        Ok(ConditionSet::first_n(self.is_met(&facts).into()))
     }
 }

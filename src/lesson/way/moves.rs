@@ -7,7 +7,7 @@ use super::Exercise;
 use crate::lesson::format::{Lesson, Task};
 use crate::lesson::playthrough::verb_of;
 use crate::model::{Command, Event, MAX_NODES, NodeId, NodeSet};
-use crate::search::{Bounds, Grain};
+use crate::search::{Bounds, Granularity};
 use crate::sim::script::ScriptCommand;
 
 /// The verbs whose events the model checker generates.
@@ -54,7 +54,7 @@ impl Moves {
             return None;
         }
         let timeouts = 0;
-        Some(Bounds { grain: Grain::Message, drops: Some(0), ..self.bounds(timeouts) })
+        Some(Bounds { granularity: Granularity::Message, drops: Some(0), ..self.bounds(timeouts) })
     }
 
     /// Bounds that allow these moves, with at most one request and one heartbeat. Each node may time out this often.
@@ -62,14 +62,14 @@ impl Moves {
         // A bound of `None` means that there is no limit.
         Bounds {
             // A request may go to any node.
-            asked: NodeSet::full(MAX_NODES),
+            request_targets: NodeSet::full(MAX_NODES),
             restarts: self.has("restart"),
             requests: self.limit_for("request", 1),
             timeouts: self.limit_for("fire", timeouts),
             heartbeats: self.limit_for("fire", 1),
             crashes: if self.has("crash") { None } else { Some(0) },
             duplicates: Some(0),
-            late: Some(0),
+            late_messages: Some(0),
             ..Bounds::default()
         }
     }
@@ -84,7 +84,7 @@ impl Moves {
 pub(super) fn is_searched(event: &Event) -> bool {
     matches!(
         event,
-        Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Crash(_) | Event::Restart(_)
+        Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..) | Event::Crash(_) | Event::Restart(_)
     )
 }
 
@@ -92,7 +92,7 @@ pub(super) fn is_searched(event: &Event) -> bool {
 pub(crate) fn key_verb(event: &Event) -> Option<&'static str> {
     match event {
         Event::Drop(_) => Some("drop"),
-        Event::Fire(..) => Some("fire"),
+        Event::Timeout(..) => Some("fire"),
         Event::Crash(_) => Some("crash"),
         Event::Restart(_) => Some("restart"),
         Event::Request(..) => Some("request"),
@@ -103,7 +103,7 @@ pub(crate) fn key_verb(event: &Event) -> Option<&'static str> {
 
 /// The first word of each command of a task's solution.
 pub(crate) fn solution_verbs(task: &Task) -> impl Iterator<Item = String> {
-    task.lines().map(|line| verb_of(&line.line))
+    task.commands().map(|line| verb_of(&line.command))
 }
 
 /// The command of a learner's request to a node. It comes from the task's solution, preferably from a request to this
@@ -124,7 +124,7 @@ fn with_new_amount(deposit: &Command, lesson: &Lesson) -> Option<Command> {
     let amount: u32 = amount.parse().ok()?;
 
     let is_used = |command: &Command| {
-        let mut lines = lesson.lines().map(|command| &command.line);
+        let mut lines = lesson.commands().map(|command| &command.command);
         lines.any(|line| matches!(line, ScriptCommand::Event(Event::Request(_, used)) if used == command))
     };
     let amounts = (u64::from(amount)..).step_by(AMOUNT_STEP);
@@ -134,8 +134,8 @@ fn with_new_amount(deposit: &Command, lesson: &Lesson) -> Option<Command> {
 /// The command of the task's first request to the preferred node, or else that of its last request.
 fn requested_in(task: &Task, preferred: NodeId) -> Option<Command> {
     let mut last = None;
-    for line in task.lines() {
-        if let ScriptCommand::Event(Event::Request(node, command)) = &line.line {
+    for line in task.commands() {
+        if let ScriptCommand::Event(Event::Request(node, command)) = &line.command {
             if *node == preferred {
                 return Some(command.clone());
             }

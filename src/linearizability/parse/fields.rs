@@ -6,7 +6,7 @@
 use super::call::Argument;
 use super::columns::Column;
 use super::error::ParseError;
-use super::history::History;
+use super::history::ClientHistory;
 use super::input::{LineCounter, Parsed, Problem};
 use super::interpret::Interpreter;
 use super::layout::{self, Layout};
@@ -31,7 +31,7 @@ pub(super) fn read<'a>(
     split: impl Fn(&'a str) -> Parsed<'a, Vec<Field<'a>>>,
     to_cell: fn(&'a str, Option<Column>) -> Argument<'a>,
     overrides: &Overrides,
-) -> Result<History, ParseError> {
+) -> Result<ClientHistory, ParseError> {
     let mut names = Names::default();
     for &record in records {
         let added = split(record).and_then(|fields| names.add(fields));

@@ -6,7 +6,7 @@
 use super::call::SUCCESS;
 use super::columns::Column;
 use super::hints::{last_word, may_name_key};
-use super::history::{Doubt, History};
+use super::history::{ClientHistory, Doubt};
 use super::layout::Layout;
 use super::outcome::{NOTHING, Outcome};
 use super::overrides::Override;
@@ -65,7 +65,11 @@ impl IgnoredColumns {
     }
 
     /// Adds the columns, and any questions about them, to the notes of a history.
-    pub(super) fn report(&self, layout: &Layout, History { notes, operations, .. }: &mut History) {
+    pub(super) fn report(
+        &self,
+        layout: &Layout,
+        ClientHistory { notes, operations, .. }: &mut ClientHistory,
+    ) {
         let lacks_results =
             !layout.has(Column::Read) && !operations.iter().any(|it| has_read_a_value(&it.action));
         let has_one_register = operations.iter().all(|operation| operation.key.is_empty());
@@ -79,7 +83,7 @@ impl IgnoredColumns {
             }
 
             let role = contents.possible_role(layout);
-            notes.rivals.extend(role.map(|role| Override::Column(heading.into(), role)));
+            notes.alternatives.extend(role.map(|role| Override::Column(heading.into(), role)));
             if role.is_none() && contents.is_filled && has_one_register && may_name_key(heading) {
                 notes.possible_keys.push(heading.clone());
             }

@@ -6,7 +6,7 @@ mod decode;
 mod pairing;
 
 use super::edn::{Forms, map_contents, maps, name};
-use super::history::History;
+use super::history::ClientHistory;
 use super::input::{Parsed, Problem, is_number, offset};
 use pairing::{Event, NEMESIS, Pairing};
 
@@ -14,7 +14,7 @@ use pairing::{Event, NEMESIS, Pairing};
 const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
 /// Reads a history with one map for each event. `events` is the part of `text` that has them.
-pub(super) fn read_edn<'a>(text: &'a str, events: &'a str) -> Parsed<'a, History> {
+pub(super) fn read_edn<'a>(text: &'a str, events: &'a str) -> Parsed<'a, ClientHistory> {
     let maps = maps(events, "linearizable.not-a-map")?;
     if maps.is_empty() {
         return Err(Problem { key: "linearizable.empty", at: &text[..0] });
@@ -66,7 +66,7 @@ fn map_event(form: &str) -> Parsed<'_, Event<'_>> {
 }
 
 /// Reads `history.txt`, which has only events, or a log, in which all other lines are skipped.
-pub(super) fn read_log(text: &str) -> Parsed<'_, History> {
+pub(super) fn read_log(text: &str) -> Parsed<'_, ClientHistory> {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
     let has_only_events = lines.clone().next().is_some_and(begins_with_process);
 

@@ -5,7 +5,7 @@ use super::columns::Column;
 use super::edn::{self, Forms};
 use super::error::ParseError;
 use super::fields::{self, Field};
-use super::history::History;
+use super::history::ClientHistory;
 use super::input::{Parsed, Problem};
 use super::jepsen;
 use super::layout::{self, Envelope, Layout};
@@ -33,7 +33,7 @@ impl Field<'_> {
 }
 
 /// Reads a sequence or an array of objects, or an object that wraps such an array.
-pub(super) fn read(text: &str, overrides: &Overrides) -> Result<History, ParseError> {
+pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> {
     let locate = |problem| ParseError::new(text, problem);
     let list = wrapped_list(text, overrides).unwrap_or(text);
     if first_layout(list, overrides).is_none_or(|layout| is_from_jepsen(&layout)) {
@@ -78,7 +78,7 @@ fn is_from_jepsen(layout: &Layout) -> bool {
 }
 
 /// Notes the fields of Jepsen's events that the user has given the role `ignore`, and that are indeed not read.
-fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut History) {
+fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut ClientHistory) {
     if overrides.headings().next().is_none() {
         return;
     }

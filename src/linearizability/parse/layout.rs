@@ -6,7 +6,7 @@
 
 use super::columns::{Column, REQUIRED};
 use super::overrides::Overrides;
-use crate::model::lookalike::fold;
+use crate::model::lookalike::fold_to_ascii;
 
 /// Roles with their headings, which are separated by spaces, in lower case, with only letters and without [`SUFFIXES`].
 type Headings = [(Column, &'static str)];
@@ -369,7 +369,7 @@ fn claim_by_name(name: &str) -> Option<Claim> {
 
 /// The letters of a heading before its unit in brackets, in lower case.
 pub(super) fn letters(heading: &str) -> String {
-    let heading = fold(heading).to_lowercase();
+    let heading = fold_to_ascii(heading).to_lowercase();
     let before_unit = heading.split(['(', '[']).next().unwrap_or_default();
     before_unit.chars().filter(|ch| ch.is_alphabetic()).collect()
 }

@@ -4,7 +4,7 @@ use super::call::Argument;
 use super::columns::Column;
 use super::error::ParseError;
 use super::fields::{self, Field};
-use super::history::History;
+use super::history::ClientHistory;
 use super::input::{Parsed, Problem, split_string};
 use super::layout::{self, Layout};
 use super::overrides::Overrides;
@@ -17,7 +17,7 @@ pub(super) fn is_log(text: &str) -> bool {
     first_lines.any(|line| !line.starts_with("init") && split(line).is_ok_and(|fields| fields.len() >= 4))
 }
 
-pub(super) fn read(text: &str, overrides: &Overrides) -> Result<History, ParseError> {
+pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> {
     let lines: Vec<&str> = text.lines().filter(|line| !is_blank(line)).collect();
     fields::read(text, &lines, split, to_cell, overrides).or_else(|error| {
         let operations = lines_of_operations(&lines, overrides);

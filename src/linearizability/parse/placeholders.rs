@@ -4,7 +4,7 @@
 
 use super::call::Kind;
 use super::columns::Column;
-use super::history::{History, Status};
+use super::history::{ClientHistory, Status};
 use super::outcome::Outcome;
 use super::overrides::Overrides;
 use crate::linearizability::operation::{Action, Operation};
@@ -21,7 +21,7 @@ struct Written {
 }
 
 impl Written {
-    fn of(history: &History) -> Written {
+    fn of(history: &ClientHistory) -> Written {
         let mut written = Written::default();
         let initial = history.initial.keys.values().chain([&history.initial.others]);
         written.values.extend(initial.flatten().cloned());
@@ -44,7 +44,7 @@ impl Written {
 }
 
 /// Replaces each placeholder by what it means, and notes that in the history.
-pub(crate) fn resolve_placeholders(history: &mut History, overrides: &Overrides) {
+pub(crate) fn resolve_placeholders(history: &mut ClientHistory, overrides: &Overrides) {
     if !history.has_untyped_values {
         return;
     }

@@ -5,7 +5,7 @@
 
 use super::input::{Parsed, Problem, is_number};
 use super::times::Units;
-use crate::model::lookalike::fold;
+use crate::model::lookalike::fold_to_ascii;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most digits before a first thousands separator, and the number of those after it.
@@ -65,7 +65,7 @@ impl<'a> Separators<'a> {
     /// Notes the times of an operation, which have these units.
     pub(super) fn add(&mut self, start: &'a str, duration: &'a str, units: Units) {
         let duration = duration.trim_end_matches(char::is_alphabetic).trim_end();
-        if is_first_group(&fold(duration)) {
+        if is_first_group(&fold_to_ascii(duration)) {
             self.small_units.insert(units.duration);
         }
         match self.separator_of(duration) {
@@ -76,7 +76,7 @@ impl<'a> Separators<'a> {
 
         // Starts such as `1.000` are usually seconds, even beside whole durations.
         let is_same_unit = units.start.zip(units.duration).is_none_or(|(start, duration)| start == duration);
-        let may_be_grouped = is_same_unit && fold(start).contains(',');
+        let may_be_grouped = is_same_unit && fold_to_ascii(start).contains(',');
         match self.separator_of(start) {
             Some((separator, Shape::Grouped)) if may_be_grouped => {
                 return separator.doubt(start, units.duration);
@@ -94,7 +94,7 @@ impl<'a> Separators<'a> {
 
     /// The separator that a time has, if any, and what stands around it.
     fn separator_of(&mut self, word: &str) -> Option<(&mut Separator<'a>, Shape)> {
-        let time = fold(word);
+        let time = fold_to_ascii(word);
         let (whole, fraction) = time.split_once(['.', ','])?;
 
         let shape = if !is_number(whole) {

@@ -1,9 +1,9 @@
 //! What each format means, and where errors are reported.
 
-use super::{History, MAX_OPERATIONS, Overrides, ParseError};
+use super::{ClientHistory, MAX_OPERATIONS, Overrides, ParseError};
 use crate::linearizability::operation::Operation;
 
-fn parse(text: &str) -> Result<History, ParseError> {
+fn parse(text: &str) -> Result<ClientHistory, ParseError> {
     super::parse(text, &Overrides::default())
 }
 

@@ -7,7 +7,7 @@
 
 use super::input::{Parsed, Problem, split_string, unescape};
 use crate::linearizability::operation::is_nil;
-use crate::model::lookalike::{ascii_for, fold, fold_char, is_invisible};
+use crate::model::lookalike::{ascii_for, fold_char, fold_to_ascii, is_invisible};
 
 /// Signs that only connect an operation, its arguments and its result. Longer ones come first.
 const CONNECTORS: [&str; 10] = ["-->", "->", "=>", "<-", ":=", "==", "=", ":", ",", ";"];
@@ -85,18 +85,18 @@ pub(super) fn text_of(word: &str) -> String {
     }
 
     // Lookalikes are replaced only if that leaves plain ASCII. Punctuation within a Chinese value is part of the value.
-    let folded = fold(word);
+    let folded = fold_to_ascii(word);
     if folded.is_ascii() { folded.into_owned() } else { word.into() }
 }
 
 /// The value of a word, or `None` for `nil`.
 pub(super) fn value_of(word: &str) -> Option<String> {
-    if is_nil(&fold(word)) { None } else { Some(text_of(word)) }
+    if is_nil(&fold_to_ascii(word)) { None } else { Some(text_of(word)) }
 }
 
 /// Returns whether a word is one of these, in any letter case.
 pub(super) fn is_one_of(word: &str, names: &[&str]) -> bool {
-    let word: &str = &fold(word);
+    let word: &str = &fold_to_ascii(word);
     names.iter().any(|name| word.eq_ignore_ascii_case(name))
 }
 

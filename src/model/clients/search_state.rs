@@ -6,14 +6,14 @@
 //! advance the step number.
 
 use super::{Clients, Request, StoreValue};
-use crate::model::Digest;
+use crate::model::RenamingHasher;
 use std::hash::Hash;
 use std::sync::Arc;
 
 impl Clients {
     /// Sets the number of the next request, and marks the history as part of a search.
     pub(crate) fn set_next_request_number(&mut self, number: u64) {
-        self.count = number;
+        self.next_number = number;
         self.in_search = true;
     }
 
@@ -23,40 +23,40 @@ impl Clients {
         self.for_each_request(|_, request| {
             last_step = last_step.max(request.made_at().step);
             if let Some(reply) = request.reply() {
-                last_step = last_step.max(reply.when.step);
+                last_step = last_step.max(reply.received_at.step);
             }
         });
         last_step
     }
 
     /// Hashes everything that distinguishes two search states. Virtual times are left out.
-    pub(crate) fn hash_into(&self, hasher: &mut Digest) {
+    pub(crate) fn hash_into(&self, hasher: &mut RenamingHasher) {
         self.for_each_request(|number, request| {
             number.hash(hasher);
             hash_request(request, hasher);
         });
-        self.contradiction.is_some().hash(hasher);
+        self.violation.is_some().hash(hasher);
         self.is_inconclusive.hash(hasher);
     }
 
     /// Returns a copy whose requests are numbered in the order in which they were made, as in a run.
-    pub(crate) fn in_order(&self) -> Clients {
+    pub(crate) fn renumbered_in_order(&self) -> Clients {
         let mut sorted = Vec::new();
         self.for_each_request(|_, request| sorted.push(Arc::clone(request)));
         sorted.sort_by_key(|request| request.made_at().step);
 
         let mut clients =
-            Clients { requests: Default::default(), count: sorted.len() as u64, ..self.clone() };
+            Clients { requests: Default::default(), next_number: sorted.len() as u64, ..self.clone() };
         for (number, request) in (0..).zip(sorted) {
             *clients.requests.entry(number) = Some(request);
         }
         clients
     }
 
-    /// Visits the requests in the order of their numbers. Unlike [`Clients::newest`], this includes those beyond
+    /// Visits the requests in the order of their numbers. Unlike [`Clients::newest_first`], this includes those beyond
     /// `count`, which a search can lower.
     fn for_each_request(&self, mut visit: impl FnMut(u64, &Arc<Request>)) {
-        self.requests.each(|number, request| {
+        self.requests.for_each(|number, request| {
             if let Some(request) = request {
                 visit(number, request);
             }
@@ -65,15 +65,16 @@ impl Clients {
 }
 
 /// Hashes a request and its status, without the virtual times.
-fn hash_request(request: &Request, hasher: &mut Digest) {
+fn hash_request(request: &Request, hasher: &mut RenamingHasher) {
     // What the client asked for.
-    (request.node, &request.command, request.made_at().step, request.mode).hash(hasher);
+    (request.node, &request.command, request.made_at().step, request.read_mode).hash(hasher);
 
     // What has become of the request.
     let earlier_tickets: Vec<_> = request.earlier_tickets().collect();
-    (request.state(), request.ticket, earlier_tickets, request.stale, request.is_consistent).hash(hasher);
+    (request.state(), request.ticket, earlier_tickets, request.is_stale_read, request.passed_check)
+        .hash(hasher);
 
     let reply =
-        request.reply().map(|reply| (reply.when.step, StoreValue::of(reply.value()), reply.command()));
+        request.reply().map(|reply| (reply.received_at.step, StoreValue::of(reply.value()), reply.command()));
     reply.hash(hasher);
 }

@@ -1,10 +1,10 @@
 //! What the search needs to know about one key: how operations change its value, and when they ran.
 //!
 //! A history is linearizable if its operations, the [`Call`]s, can be put in one order that respects real time and
-//! explains every result. The [`Object`] says which results an order explains.
+//! explains every result. The [`SequentialSpec`] says which results an order explains.
 
 /// The response time of a call that will never be answered.
-pub(crate) const NEVER: u64 = u64::MAX;
+pub(crate) const NEVER_ANSWERED: u64 = u64::MAX;
 /// The response time of a call that is still waiting for its answer.
 pub(crate) const PENDING: u64 = u64::MAX - 1;
 
@@ -26,7 +26,7 @@ impl Response {
         match self {
             Response::At(time) => time,
             Response::Pending => PENDING,
-            Response::Never => NEVER,
+            Response::Never => NEVER_ANSWERED,
         }
     }
 }
@@ -37,7 +37,7 @@ pub(crate) struct Call<E> {
     /// Identifies the call in the results of a search.
     pub number: u64,
     pub invoked_at: u64,
-    /// The time of the response, or else [`PENDING`] or [`NEVER`].
+    /// The time of the response, or else [`PENDING`] or [`NEVER_ANSWERED`].
     pub responded_at: u64,
     /// The operation and its result.
     pub effect: E,
@@ -60,11 +60,11 @@ impl<E> Call<E> {
 
     /// Returns whether the call will never be answered.
     pub(super) fn is_abandoned(&self) -> bool {
-        self.responded_at == NEVER
+        self.responded_at == NEVER_ANSWERED
     }
 
     /// Returns whether the client made this call at the very time when `other` was answered, and therefore after it.
-    pub(crate) fn follows(&self, other: &Call<E>) -> bool {
+    pub(crate) fn directly_follows(&self, other: &Call<E>) -> bool {
         let has_same_client = self.client.is_some() && other.client == self.client;
         has_same_client && other.responded_at == self.invoked_at && other.sort_key() < self.sort_key()
     }
@@ -77,7 +77,7 @@ impl<E> Call<E> {
 
 /// How an operation relates to the value before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Role {
+pub(crate) enum AccessKind {
     /// It depends on the value and does not change it.
     Read,
     /// It replaces the value, whatever that was.
@@ -87,7 +87,7 @@ pub(crate) enum Role {
 }
 
 /// The sequential specification of a key (Herlihy and Wing, *Linearizability*, 1990, §2).
-pub(crate) trait Object {
+pub(crate) trait SequentialSpec {
     type Value: Clone + Ord;
     /// An operation together with its result. Equal effects are interchangeable.
     type Effect: Ord;
@@ -96,13 +96,13 @@ pub(crate) trait Object {
     fn apply(&self, value: &Self::Value, effect: &Self::Effect) -> Option<Self::Value>;
 
     /// Returns how the operation relates to the value before it.
-    fn role(effect: &Self::Effect) -> Role;
+    fn access_kind(effect: &Self::Effect) -> AccessKind;
 
     /// The value that the operation needs to find, if only one will do.
-    fn required(effect: &Self::Effect) -> Option<Self::Value>;
+    fn required_value(effect: &Self::Effect) -> Option<Self::Value>;
 
     /// The value that a write leaves, if that is always the same.
-    fn assigned(effect: &Self::Effect) -> Option<Self::Value>;
+    fn assigned_value(effect: &Self::Effect) -> Option<Self::Value>;
 
     /// Returns `false` only if `value` differs from `required` and operations without an assigned value cannot turn
     /// it into that.

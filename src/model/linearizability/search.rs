@@ -23,7 +23,7 @@ use self::calls::{CallIndex, Calls, UnansweredSet};
 use self::prefix::{Prefix, Visited};
 use self::pruning::{Mode, Pruning};
 use super::budget::{Budget, Limit};
-use super::object::{Call, NEVER, Object};
+use super::object::{Call, NEVER_ANSWERED, SequentialSpec};
 use std::collections::BTreeSet;
 
 /// The state at the end of a valid linearization.
@@ -38,14 +38,14 @@ pub(crate) struct FinalState<V> {
 pub(crate) struct Outcome<V> {
     /// Empty if there is no linearization.
     pub final_states: BTreeSet<FinalState<V>>,
-    /// The numbers of the calls in the order that [`find`] found.
+    /// The numbers of the calls in the order that [`find_linearization`] found.
     pub order: Vec<u64>,
     /// Some order explains all responses before this time.
     pub explained_until: u64,
 }
 
 /// Searches for one linearization that starts in one of the states `from`.
-pub(crate) fn find<O: Object>(
+pub(crate) fn find_linearization<O: SequentialSpec>(
     object: &O,
     from: &[FinalState<O::Value>],
     calls: &[Call<O::Effect>],
@@ -56,7 +56,7 @@ pub(crate) fn find<O: Object>(
 
 /// Returns whether there is no linearization even if unanswered calls may take effect more than once. This search
 /// need not remember which of them it has used, so it stays small when many replies are lost.
-pub(crate) fn is_refuted<O: Object>(
+pub(crate) fn is_refuted<O: SequentialSpec>(
     object: &O,
     from: &[FinalState<O::Value>],
     calls: &[Call<O::Effect>],
@@ -67,7 +67,7 @@ pub(crate) fn is_refuted<O: Object>(
 }
 
 /// Returns the final states of all linearizations, omitting writes that could just as well come later.
-pub(crate) fn final_states<O: Object>(
+pub(crate) fn final_states<O: SequentialSpec>(
     object: &O,
     from: &[FinalState<O::Value>],
     calls: &[Call<O::Effect>],
@@ -92,7 +92,7 @@ pub(crate) fn linearization_points(
 }
 
 /// Searches from each of the start states, the last one first.
-fn run<O: Object>(
+fn run<O: SequentialSpec>(
     mode: Mode,
     object: &O,
     from: &[FinalState<O::Value>],
@@ -135,7 +135,7 @@ impl<V> Branch<V> {
 }
 
 /// The state of one search.
-struct Search<'a, O: Object> {
+struct Search<'a, O: SequentialSpec> {
     object: &'a O,
     calls: &'a Calls<'a, O>,
     mode: Mode,
@@ -150,7 +150,7 @@ struct Search<'a, O: Object> {
     outcome: Outcome<O::Value>,
 }
 
-impl<'a, O: Object> Search<'a, O> {
+impl<'a, O: SequentialSpec> Search<'a, O> {
     fn new(object: &'a O, calls: &'a Calls<'a, O>, mode: Mode) -> Search<'a, O> {
         Search {
             object,
@@ -175,7 +175,8 @@ impl<'a, O: Object> Search<'a, O> {
         let mut current = Some(self.first_prefix(start));
         while let Some(mut prefix) = current {
             self.include_all_forced(&mut prefix, budget)?;
-            self.outcome.explained_until = self.outcome.explained_until.max(prefix.deadline);
+            self.outcome.explained_until =
+                self.outcome.explained_until.max(prefix.first_unexplained_response);
 
             if prefix.is_complete() {
                 self.record_final_state(prefix);
@@ -213,10 +214,10 @@ impl<'a, O: Object> Search<'a, O> {
         let mut prefix = Prefix {
             ready: Vec::new(),
             frontier: CallIndex::FIRST,
-            deadline: NEVER,
+            first_unexplained_response: NEVER_ANSWERED,
             included_writes,
             value: start.value.clone(),
-            ends_unobserved: false,
+            ends_with_unread_write: false,
         };
         prefix.advance(calls, &self.included_at_start);
         prefix
@@ -235,7 +236,7 @@ impl<'a, O: Object> Search<'a, O> {
                 return Ok(());
             }
 
-            prefix.ends_unobserved = false;
+            prefix.ends_with_unread_write = false;
             prefix.advance(self.calls, &self.included_at_start);
         }
     }
@@ -243,7 +244,7 @@ impl<'a, O: Object> Search<'a, O> {
     /// Adds the state after a complete prefix to the outcome.
     fn record_final_state(&mut self, prefix: Prefix<O::Value>) {
         // A summary omits an unobserved write at the end, which could just as well come later.
-        if self.mode == Mode::Summarize && prefix.ends_unobserved {
+        if self.mode == Mode::Summarize && prefix.ends_with_unread_write {
             return;
         }
 
@@ -262,7 +263,7 @@ impl<'a, O: Object> Search<'a, O> {
             return Ok(());
         }
 
-        let choices = self.pruning.choices(&prefix, budget)?;
+        let choices = self.pruning.next_calls_to_try(&prefix, budget)?;
 
         let earlier_bytes = self.path.last().map_or(0, |branch| branch.path_bytes);
         let path_bytes = earlier_bytes + Branch::bytes(&prefix, choices.capacity());
@@ -305,7 +306,7 @@ impl<'a, O: Object> Search<'a, O> {
         let call = self.calls[index].call;
         self.order.push(call.number);
         prefix.value = value;
-        prefix.ends_unobserved = !call.is_answered();
+        prefix.ends_with_unread_write = !call.is_answered();
 
         if call.is_answered() {
             prefix.ready.retain(|&other| other != index);

@@ -4,9 +4,9 @@
 //! unknown until a read shows it, so the value of a key is a set of [`PossibleValues`].
 
 use super::budget::{Budget, Limit};
-use super::object::{Call, Object, Role};
+use super::object::{AccessKind, Call, SequentialSpec};
 use super::search;
-use crate::model::store::{Mutation, RANDOM_VALUES, StoreValue};
+use crate::model::store::{Mutation, RANDOM_VALUE_COUNT, StoreValue};
 use std::collections::BTreeSet;
 
 /// A client request for one key, as the search sees it.
@@ -55,7 +55,7 @@ impl PossibleValues {
     /// Returns the possible values after a write.
     pub(super) fn after(&self, mutation: &Mutation) -> PossibleValues {
         match (mutation, self) {
-            (Mutation::Draw, _) => PossibleValues::OneOf((0..RANDOM_VALUES as i64).collect()),
+            (Mutation::SetRandom, _) => PossibleValues::OneOf((0..RANDOM_VALUE_COUNT as i64).collect()),
             (Mutation::Set(value), _) => PossibleValues::Exactly(Some(value.clone())),
             (arithmetic, PossibleValues::Exactly(old)) => {
                 PossibleValues::Exactly(Some(calculate(arithmetic, old.as_ref())))
@@ -79,7 +79,7 @@ impl PossibleValues {
 
 /// Applies an addition, subtraction or multiplication, which needs no random number.
 fn calculate(mutation: &Mutation, old: Option<&StoreValue>) -> StoreValue {
-    mutation.after(old, || 0)
+    mutation.apply(old, || 0)
 }
 
 /// Like [`calculate`], for a value that is known to be a number.
@@ -93,7 +93,7 @@ fn calculate_number(mutation: &Mutation, old: i64) -> i64 {
 /// The sequential specification of a key of the store.
 pub(super) struct StoreKey;
 
-impl Object for StoreKey {
+impl SequentialSpec for StoreKey {
     type Value = PossibleValues;
     type Effect = KeyAccess;
 
@@ -104,20 +104,20 @@ impl Object for StoreKey {
         }
     }
 
-    fn role(access: &KeyAccess) -> Role {
+    fn access_kind(access: &KeyAccess) -> AccessKind {
         match access {
-            KeyAccess::Read(_) => Role::Read,
-            KeyAccess::Write(Mutation::Set(_) | Mutation::Draw) => Role::Overwrite,
-            KeyAccess::Write(_) => Role::Update,
+            KeyAccess::Read(_) => AccessKind::Read,
+            KeyAccess::Write(Mutation::Set(_) | Mutation::SetRandom) => AccessKind::Overwrite,
+            KeyAccess::Write(_) => AccessKind::Update,
         }
     }
 
-    fn required(access: &KeyAccess) -> Option<PossibleValues> {
+    fn required_value(access: &KeyAccess) -> Option<PossibleValues> {
         let KeyAccess::Read(value) = access else { return None };
         Some(PossibleValues::Exactly(value.clone()))
     }
 
-    fn assigned(access: &KeyAccess) -> Option<PossibleValues> {
+    fn assigned_value(access: &KeyAccess) -> Option<PossibleValues> {
         let value = access.assigned_value()?;
         Some(PossibleValues::Exactly(Some(value.clone())))
     }
@@ -142,7 +142,8 @@ pub(super) fn one_final_state(
     requests: &[KeyRequest],
     states_left: &mut u32,
 ) -> Result<Option<FinalState>, Limit> {
-    let mut outcome = with_budget(states_left, |budget| search::find(&StoreKey, from, requests, budget))?;
+    let mut outcome =
+        with_budget(states_left, |budget| search::find_linearization(&StoreKey, from, requests, budget))?;
     Ok(outcome.final_states.pop_first())
 }
 

@@ -18,7 +18,7 @@ use super::KeyHistory;
 use super::object::{PENDING, Response};
 use super::store_key::{KeyAccess, KeyRequest, one_final_state};
 use crate::model::StoreValue;
-use crate::model::clients::{Clients, Contradiction};
+use crate::model::clients::{Clients, LinearizabilityViolation};
 
 /// The step before the first event.
 const START_OF_RUN: u64 = 0;
@@ -98,9 +98,10 @@ impl UnexplainedRead<'_> {
 
     /// Whether another read may have observed a write. Any later read may, unless the write assigns a known value.
     fn may_be_observed(self, write: &KeyRequest, requests: &[KeyRequest]) -> bool {
-        let assigned = write.effect.assigned_value();
+        let assigned_value = write.effect.assigned_value();
         self.other_reads(requests).any(|(read, value)| {
-            read.responded_at > write.invoked_at && (assigned.is_none() || value.as_ref() == assigned)
+            read.responded_at > write.invoked_at
+                && (assigned_value.is_none() || value.as_ref() == assigned_value)
         })
     }
 
@@ -129,10 +130,10 @@ impl UnexplainedRead<'_> {
     }
 
     /// Explains a stale read by the request whose reply made its value outdated.
-    pub fn explain_stale(self, requests: &mut [KeyRequest]) -> Contradiction {
+    pub fn explain_stale(self, requests: &mut [KeyRequest]) -> LinearizabilityViolation {
         match self.newer_request(requests) {
-            Some(newer) => Contradiction::Stale(newer, self.number),
-            None => Contradiction::Unasked(self.number),
+            Some(newer) => LinearizabilityViolation::StaleRead(newer, self.number),
+            None => LinearizabilityViolation::UnexplainedReply(self.number),
         }
     }
 
@@ -155,14 +156,14 @@ impl UnexplainedRead<'_> {
     }
 
     /// Explains a read that is not stale: by a write that ran twice, or by another read that disagrees with it.
-    pub fn explain_unexpected(self, requests: &[KeyRequest], clients: &Clients) -> Contradiction {
+    pub fn explain_unexpected(self, requests: &[KeyRequest], clients: &Clients) -> LinearizabilityViolation {
         if let Some(contradiction) = find_double_execution(requests, clients) {
             return contradiction;
         }
 
         match self.disagreeing_read(requests, &self.with_writes_only(requests)) {
-            Some(other_read) => Contradiction::TwoValues(other_read, self.number),
-            None => Contradiction::Unasked(self.number),
+            Some(other_read) => LinearizabilityViolation::ConflictingValues(other_read, self.number),
+            None => LinearizabilityViolation::UnexplainedReply(self.number),
         }
     }
 
@@ -197,7 +198,7 @@ impl UnexplainedRead<'_> {
 }
 
 /// Finds a retried write whose double execution explains all replies.
-fn find_double_execution(requests: &[KeyRequest], clients: &Clients) -> Option<Contradiction> {
+fn find_double_execution(requests: &[KeyRequest], clients: &Clients) -> Option<LinearizabilityViolation> {
     for &number in &clients.retried {
         let Some(request) = clients.get(number) else { continue };
         let Some(first_ticket) = request.earlier_tickets().next() else { continue };
@@ -211,7 +212,11 @@ fn find_double_execution(requests: &[KeyRequest], clients: &Clients) -> Option<C
             ..write.clone()
         });
         if may_be_linearizable(&with_duplicate) {
-            return Some(Contradiction::Twice(number, first_ticket.index, request.ticket.index));
+            return Some(LinearizabilityViolation::ExecutedTwice(
+                number,
+                first_ticket.index,
+                request.ticket.index,
+            ));
         }
     }
     None

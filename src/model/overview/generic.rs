@@ -5,10 +5,10 @@
 //! entry. Only a window of the grid is built, around the position that must be visible, its *focus*.
 
 use super::{
-    Count, Grid, GridColumn, Headline, NodeRow, NodeTable, Overview, Round, SlotGroup, Slots, SlotsState,
-    Source, StateCell, StateColumn, Tile, Wanted,
+    AwaitedReply, ChangeSummary, Grid, GridColumn, NodeRow, NodeTable, Overview, OverviewInput,
+    QuorumProgress, ReplyBoxGroup, ReplyBoxes, ReplyBoxesState, StateCell, StateColumn, Tile, TrackedRound,
 };
-use crate::model::{ClientReply, Datum, Facts, Log, NodeFacts, NodeId, PollAnswer, UiText};
+use crate::model::{ClientReply, Datum, Facts, Log, NodeFacts, NodeId, UiText, VoteStatus};
 
 /// The number of recent requests that are searched for the reply to an entry.
 const RECENT_REQUESTS: usize = 256;
@@ -16,7 +16,7 @@ const RECENT_REQUESTS: usize = 256;
 impl Overview {
     /// Builds an overview from a protocol's [`Profile`](crate::model::Profile) alone: a round for each poll,
     /// a column for each field, and the logs.
-    pub fn generic(source: &Source<'_>) -> Overview {
+    pub fn generic(source: &OverviewInput<'_>) -> Overview {
         let facts = source.facts;
 
         let mut summary = Vec::new();
@@ -25,14 +25,14 @@ impl Overview {
         }
 
         let running_nodes = facts.nodes.iter().filter(|node| node.up);
-        let rounds = running_nodes.filter_map(|node| poll_round(node, facts)).collect();
+        let rounds = running_nodes.filter_map(|node| collection_round(node, facts)).collect();
 
         Overview { summary, rounds, table: node_table(source) }
     }
 }
 
 /// Builds the table of nodes, with a grid if the protocol has logs.
-fn node_table(source: &Source<'_>) -> NodeTable {
+fn node_table(source: &OverviewInput<'_>) -> NodeTable {
     let facts = source.facts;
     let logs: Vec<Log> = facts.nodes.iter().filter_map(NodeFacts::log).collect();
 
@@ -50,7 +50,7 @@ fn node_table(source: &Source<'_>) -> NodeTable {
         title: "table.nodes".into(),
         legend: "table.legend".into(),
         legend_without_commits: None,
-        lacks_majorities: false,
+        never_counts_majorities: false,
         rows: facts.nodes.iter().map(|node| NodeRow::new(node, None)).collect(),
         columns: state_columns(facts),
         grid,
@@ -61,7 +61,7 @@ fn node_table(source: &Source<'_>) -> NodeTable {
 fn state_columns(facts: &Facts) -> Vec<StateColumn> {
     let mut columns = vec![StateColumn::role(facts)];
     for column in facts.profile.columns(&facts.config) {
-        if facts.profile.log != Some(column.field) {
+        if facts.profile.log_field != Some(column.field) {
             let priority = columns.len() as u8;
             columns.push(StateColumn::of_field(column.field, priority, facts));
         }
@@ -75,38 +75,45 @@ fn entry_tile(node: &NodeFacts, index: u64, logs: &[Log]) -> Option<Tile> {
     let entry = log.entry(index).filter(|entry| !entry.is_hole())?;
 
     let prefix = if entry.term > 0 { format!("t{}", entry.term) } else { String::new() };
-    let is_committed = node.profile.committed.is_some() && node.is_final(index);
+    let is_committed = node.profile.commit_field.is_some() && node.knows_committed(index);
     Some(Tile::entry(prefix, entry.command.as_deref(), entry.term, is_committed))
 }
 
 /// Describes the poll that a node is conducting, if any, as a round that is waiting for replies.
-fn poll_round(node: &NodeFacts, facts: &Facts) -> Option<Round> {
+fn collection_round(node: &NodeFacts, facts: &Facts) -> Option<TrackedRound> {
     const PHASES: [&str; 2] = ["tracker.request", "tracker.replies"];
     const REPLIES_PHASE: usize = 1;
 
-    let poll = (facts.profile.poll)(node, facts)?;
-    let answers = &poll.stances;
-    let agreed = answers.iter().filter(|&&answer| answer == PollAnswer::Yes).count();
-    let voters = answers.iter().filter(|&&answer| answer != PollAnswer::Outside).count();
+    let collection = (facts.profile.vote_collection)(node, facts)?;
+    let answers = &collection.votes;
+    let agreed = answers.iter().filter(|&&answer| answer == VoteStatus::Yes).count();
+    let voters = answers.iter().filter(|&&answer| answer != VoteStatus::NotVoter).count();
 
-    let count = Count::new("tracker.count", agreed, poll.needed).among(voters);
-    let round = Round::new(poll.question, Some(node.id), &PHASES).at(REPLIES_PHASE, Some(count));
+    let count = QuorumProgress::new("tracker.count", agreed, collection.needed).with_asked(voters);
+    let round =
+        TrackedRound::new(collection.question, Some(node.id), &PHASES).at_phase(REPLIES_PHASE, Some(count));
 
-    let agreeing = facts.config.all().zip(answers).filter(|(_, answer)| **answer == PollAnswer::Yes);
-    let filled = agreeing.map(|(voter, _)| voter).take(poll.needed).collect();
-    let groups = vec![SlotGroup { filled, needed: poll.needed }];
-    let slots = Slots { phase: REPLIES_PHASE, groups, state: SlotsState::Waiting, wanted: Wanted::Acks };
-    Some(Round { slots: Some(slots), ..round })
+    let agreeing = facts.config.node_ids().zip(answers).filter(|(_, answer)| **answer == VoteStatus::Yes);
+    let voters_in_reply_order = agreeing.map(|(voter, _)| voter).take(collection.needed).collect();
+    let groups =
+        vec![ReplyBoxGroup { voters_in_reply_order: voters_in_reply_order, needed: collection.needed }];
+    let boxes = ReplyBoxes {
+        phase: REPLIES_PHASE,
+        groups,
+        state: ReplyBoxesState::Waiting,
+        awaited: AwaitedReply::Acks,
+    };
+    Some(TrackedRound { reply_boxes: Some(boxes), ..round })
 }
 
 /// Builds the columns around the focus of a grid with `len` positions. The text `heading` takes the argument `index`.
 pub(crate) fn log_grid(
-    source: &Source<'_>,
+    source: &OverviewInput<'_>,
     heading: &'static str,
     (len, default_focus): (u64, u64),
     tile: impl Fn(&NodeFacts, u64) -> Option<Tile>,
 ) -> Grid {
-    let (focus, window) = source.window(len, default_focus);
+    let (focus, window) = source.grid_window(len, default_focus);
 
     // Unused positions at either end are left out, but a gap stays, and an empty grid still shows one heading.
     let mut columns: Vec<GridColumn> =
@@ -139,7 +146,7 @@ fn grid_column(
 }
 
 /// The line of a card that shows a node's key-value store.
-pub(crate) fn store_line(store: Datum) -> StateCell {
+pub(crate) fn store_cell(store: Datum) -> StateCell {
     if store != Datum::Store(Default::default()) {
         StateCell::new(store)
     } else {
@@ -148,24 +155,26 @@ pub(crate) fn store_line(store: Datum) -> StateCell {
 }
 
 /// Whether this node has recently told a client that its command is at this position.
-pub(crate) fn acknowledged(facts: &Facts, node: NodeId, position: u64) -> bool {
-    facts.clients.newest().take(RECENT_REQUESTS).any(|(_, request)| {
+pub(crate) fn was_just_acknowledged(facts: &Facts, node: NodeId, position: u64) -> bool {
+    facts.clients.newest_first().take(RECENT_REQUESTS).any(|(_, request)| {
         let replied_position = request.reply().and_then(ClientReply::log_index);
         request.node == node && replied_position == Some(position)
     })
 }
 
 /// Describes what a step changed at a node: its role, and each of its persistent fields.
-pub(crate) fn generic_changes(before: &NodeFacts, after: &NodeFacts) -> Vec<Headline> {
+pub(crate) fn generic_changes(before: &NodeFacts, after: &NodeFacts) -> Vec<ChangeSummary> {
     let mut headlines = Vec::new();
-    if before.status.word != after.status.word {
-        headlines.push(Headline::new("history.role", after.id).with("role", after.status.word));
+    if before.status.role_key != after.status.role_key {
+        headlines.push(ChangeSummary::new("history.role", after.id).with("role", after.status.role_key));
     }
 
-    for field in after.profile.questions() {
+    for field in after.profile.why_fields() {
         let is_role = after.profile.role_field() == Some(field);
         if !is_role && field.is_on_disk() && (field.differs)(before.any_state(), after.any_state()) {
-            headlines.push(Headline::new("history.field", after.id).with("field", Datum::Word(field.word)));
+            headlines.push(
+                ChangeSummary::new("history.field", after.id).with("field", Datum::Keyword(field.why_name)),
+            );
         }
     }
     headlines

@@ -13,7 +13,7 @@ pub struct Observation {
     /// The statement.
     pub text: UiText,
     /// A less exact statement, for places that are too small for `text`.
-    pub(crate) fallback: Option<UiText>,
+    pub(crate) short_text: Option<UiText>,
     /// Whether it is good or bad news.
     pub tone: Tone,
     /// The nodes that have what it is about. Empty if no node has it, as with a lost write.
@@ -21,13 +21,13 @@ pub struct Observation {
     /// The position in the grid that it is about, if it is about a single one.
     pub position: Option<u64>,
     /// Whether it says that these nodes connect an earlier majority with a later round.
-    pub(crate) is_overlap: bool,
+    pub(crate) is_quorum_overlap: bool,
     /// Whether it points at each of its nodes, because it holds only for them together.
-    pub(crate) has_pointers: bool,
+    pub(crate) points_at_nodes: bool,
     /// The entry that it is about, if no log has that any more.
     pub(crate) lost_entry: Option<LostEntry>,
     /// The check by which it explains what a node has done, if it does.
-    pub(crate) check: Option<&'static Rule>,
+    pub(crate) explaining_rule: Option<&'static Rule>,
 }
 
 /// The entry of a lost write.
@@ -41,24 +41,29 @@ pub(crate) struct LostEntry {
 
 impl Observation {
     /// Says what has become of what these nodes have at a position.
-    pub(crate) fn fate(text: impl Into<UiText>, tone: Tone, nodes: NodeSet, position: u64) -> Observation {
+    pub(crate) fn of_entry_fate(
+        text: impl Into<UiText>,
+        tone: Tone,
+        nodes: NodeSet,
+        position: u64,
+    ) -> Observation {
         Observation {
             text: text.into(),
-            fallback: None,
+            short_text: None,
             tone,
             nodes,
             position: Some(position),
-            is_overlap: false,
-            has_pointers: false,
+            is_quorum_overlap: false,
+            points_at_nodes: false,
             lost_entry: None,
-            check: None,
+            explaining_rule: None,
         }
     }
 
     /// Marks the nodes in which two majorities overlap. The text gets them as `names`.
-    pub(crate) fn overlap(text: UiText, nodes: NodeSet, position: u64) -> Observation {
+    pub(crate) fn of_quorum_overlap(text: UiText, nodes: NodeSet, position: u64) -> Observation {
         let text = text.with("names", nodes);
-        let fate = Observation::fate(text, Tone::Neutral, nodes, position);
-        Observation { is_overlap: true, has_pointers: true, ..fate }
+        let fate = Observation::of_entry_fate(text, Tone::Neutral, nodes, position);
+        Observation { is_quorum_overlap: true, points_at_nodes: true, ..fate }
     }
 }

@@ -11,9 +11,9 @@ pub(crate) struct Candidacy {
 
 /// Why a candidate lacks the color of its term. A lone candidate and a winner have that color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Rival {
+pub(crate) enum RivalStatus {
     /// Nobody has won the term, and this many candidates began before this one.
     Competing(usize),
     /// Another node has won the term.
-    Beaten,
+    Defeated,
 }

@@ -1,27 +1,27 @@
 //! The *slots* of a round: one for each reply that its owner needs, filled with the voter once the reply has arrived.
 
-use super::{Tally, Wanted};
+use super::{AwaitedReply, Tally};
 use crate::model::{NodeId, NodeSet};
 
 /// The replies that end one phase of a round.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Slots {
+pub struct ReplyBoxes {
     /// The index of that phase.
     pub phase: usize,
     /// One group, or those of the old and the new configuration during joint consensus.
-    pub groups: Vec<SlotGroup>,
+    pub groups: Vec<ReplyBoxGroup>,
     /// Whether the owner is still waiting.
-    pub state: SlotsState,
-    pub(crate) wanted: Wanted,
+    pub state: ReplyBoxesState,
+    pub(crate) awaited: AwaitedReply,
 }
 
 /// The slots of one quorum.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct SlotGroup {
+pub struct ReplyBoxGroup {
     /// The voters in the order of their replies, at most one for each slot.
-    pub filled: Vec<NodeId>,
+    pub voters_in_reply_order: Vec<NodeId>,
     /// The number of slots.
     pub needed: usize,
 }
@@ -29,69 +29,74 @@ pub struct SlotGroup {
 /// What the empty slots mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum SlotsState {
+pub enum ReplyBoxesState {
     /// The owner waits until they are filled.
     Waiting,
     /// A correct node would wait, but an injected bug changes that rule.
-    RuleChanged,
+    RuleChangedByBug,
     /// Too few voters are left to fill them.
-    Beaten,
+    Unfillable,
     /// The latest replies have ended the phase.
-    Passed,
+    PhaseEnded,
 }
 
-impl SlotGroup {
+impl ReplyBoxGroup {
     /// The number of empty slots.
-    pub fn missing(&self) -> usize {
-        self.needed - self.filled.len()
+    pub fn empty_count(&self) -> usize {
+        self.needed - self.voters_in_reply_order.len()
     }
 }
 
 impl Tally {
     /// The slots of a running phase. `arrivals` are the senders of recent replies, from the oldest, and only give
     /// the order.
-    pub fn slots(&self, phase: usize, arrivals: &[NodeId]) -> Slots {
+    pub fn reply_boxes(&self, phase: usize, arrivals: &[NodeId]) -> ReplyBoxes {
         let recent: NodeSet = arrivals.iter().copied().collect();
         let earlier = self.counted.without(recent);
-        let voters = self.own_vote().into_iter().chain(earlier.iter()).chain(arrivals.iter().copied());
+        let voters =
+            self.self_counted_owner().into_iter().chain(earlier.iter()).chain(arrivals.iter().copied());
 
         let state = if self.is_rule_changed {
-            SlotsState::RuleChanged
-        } else if self.is_beaten {
-            SlotsState::Beaten
+            ReplyBoxesState::RuleChangedByBug
+        } else if self.cannot_succeed {
+            ReplyBoxesState::Unfillable
         } else {
-            SlotsState::Waiting
+            ReplyBoxesState::Waiting
         };
         let groups = self.groups(voters.filter(|voter| self.counted.contains(*voter)));
-        Slots { phase, groups, state, wanted: self.wanted }
+        ReplyBoxes { phase, groups, state, awaited: self.awaited }
     }
 
     /// The slots of a phase that these replies have ended; `None` if some of the replies are no longer known. The
     /// owner's own count is of no use here, because it discards that or goes on counting.
-    pub fn passed_slots(&self, phase: usize, arrivals: &[NodeId]) -> Option<Slots> {
-        let groups = self.groups(self.own_vote().into_iter().chain(arrivals.iter().copied()));
-        let is_full = groups.iter().all(|group| group.missing() == 0);
-        let slots = Slots { phase, groups, state: SlotsState::Passed, wanted: self.wanted };
-        (is_full || self.is_rule_changed).then_some(slots)
+    pub fn passed_reply_boxes(&self, phase: usize, arrivals: &[NodeId]) -> Option<ReplyBoxes> {
+        let groups = self.groups(self.self_counted_owner().into_iter().chain(arrivals.iter().copied()));
+        let is_full = groups.iter().all(|group| group.empty_count() == 0);
+        let boxes = ReplyBoxes { phase, groups, state: ReplyBoxesState::PhaseEnded, awaited: self.awaited };
+        (is_full || self.is_rule_changed).then_some(boxes)
     }
 
     /// The owner, if it counts itself without sending itself a message.
-    pub fn own_vote(&self) -> Option<NodeId> {
-        match self.wanted {
-            Wanted::PreVotes | Wanted::Votes | Wanted::Copies | Wanted::Confirmations => {
-                Some(self.exchange.owner)
-            }
-            Wanted::Promises | Wanted::Acceptances | Wanted::Acks | Wanted::YesVotes => None,
+    pub fn self_counted_owner(&self) -> Option<NodeId> {
+        match self.awaited {
+            AwaitedReply::PreVotes
+            | AwaitedReply::Votes
+            | AwaitedReply::Copies
+            | AwaitedReply::ReadConfirmations => Some(self.messages.owner),
+            AwaitedReply::Promises
+            | AwaitedReply::Acceptances
+            | AwaitedReply::Acks
+            | AwaitedReply::YesVotes => None,
         }
     }
 
-    fn groups(&self, voters: impl Iterator<Item = NodeId>) -> Vec<SlotGroup> {
+    fn groups(&self, voters: impl Iterator<Item = NodeId>) -> Vec<ReplyBoxGroup> {
         let mut seen = NodeSet::default();
         let voters: Vec<NodeId> = voters.filter(|voter| seen.insert(*voter)).collect();
 
         let groups = self.voters.sets.iter().map(|set| {
             let members = voters.iter().copied().filter(|voter| set.nodes.contains(*voter));
-            SlotGroup { filled: members.take(set.needed).collect(), needed: set.needed }
+            ReplyBoxGroup { voters_in_reply_order: members.take(set.needed).collect(), needed: set.needed }
         });
         groups.collect()
     }

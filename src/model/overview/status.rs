@@ -7,40 +7,40 @@
 //! A [`Tally`] is what the round's owner *knows*, because that is what it acts on. What is *true* may be ahead of that:
 //! a value is chosen before its proposer hears so. Only a tally can say that a node "has" so many votes.
 
-use super::{Count, Quorum};
+use super::{QuorumCount, QuorumProgress};
 use crate::model::{AnyEnvelope, Datum, Facts, MessageKind, NodeId, NodeSet, Rule, UiText, Voters};
 
 /// What an open round is waiting for.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum RoundStatus {
+pub(crate) enum WaitingFor {
     /// The owner counts replies.
-    Collecting(Tally),
+    Replies(Tally),
     /// Nobody counts replies, and these nodes really lack the owner's news.
-    Spreading(Missing),
+    UninformedNodes(AwaitedNodes),
 }
 
 /// The replies that a round's owner has counted.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Tally {
-    pub wanted: Wanted,
+    pub awaited: AwaitedReply,
     pub voters: Voters,
     /// The voters that the owner knows to have agreed.
     pub counted: NodeSet,
     /// Whether too few voters are left for the round to succeed.
-    pub is_beaten: bool,
-    pub exchange: Exchange,
+    pub cannot_succeed: bool,
+    pub messages: RoundMessages,
     /// Whether an injected bug changes how many must agree.
     pub(super) is_rule_changed: bool,
 }
 
 /// What a round's owner collects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Wanted {
+pub(crate) enum AwaitedReply {
     PreVotes,
     Votes,
     Copies,
     /// Replies that show a leader that it may answer a read.
-    Confirmations,
+    ReadConfirmations,
     Promises,
     Acceptances,
     Acks,
@@ -50,50 +50,50 @@ pub(crate) enum Wanted {
 /// The nodes that a round is waiting for, with a description of the round's messages.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
-pub struct Missing {
+pub struct AwaitedNodes {
     pub(crate) nodes: NodeSet,
-    pub(crate) exchange: Exchange,
+    pub(crate) messages: RoundMessages,
 }
 
 /// The messages of one round.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Exchange {
+pub(crate) struct RoundMessages {
     /// The node that drives the round.
     pub owner: NodeId,
     /// What the owner sends. Any one of these will do.
-    pub requests: Vec<Pattern>,
+    pub requests: Vec<MessagePattern>,
     /// The reply with which a node agrees, if the owner waits for one.
-    pub grant: Option<Pattern>,
+    pub grant: Option<MessagePattern>,
 }
 
 /// Selects messages by their type and fields.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Pattern {
+pub(crate) struct MessagePattern {
     kind: &'static MessageKind,
     equal: Vec<(&'static str, Datum)>,
     minimum: Option<(&'static str, u64)>,
     first_step: u64,
 }
 
-impl Pattern {
-    pub fn of(kind: &'static MessageKind) -> Pattern {
-        Pattern { kind, equal: Vec::new(), minimum: None, first_step: 0 }
+impl MessagePattern {
+    pub fn of(kind: &'static MessageKind) -> MessagePattern {
+        MessagePattern { kind, equal: Vec::new(), minimum: None, first_step: 0 }
     }
 
     /// Requires a field to have this value. A field that the message lacks is [`Datum::Nothing`].
-    pub fn with(mut self, field: &'static str, value: impl Into<Datum>) -> Pattern {
+    pub fn with(mut self, field: &'static str, value: impl Into<Datum>) -> MessagePattern {
         self.equal.push((field, value.into()));
         self
     }
 
     /// Requires a number, or the last index of some entries, to be at least `minimum`.
-    pub fn reaching(self, field: &'static str, minimum: u64) -> Pattern {
-        Pattern { minimum: Some((field, minimum)), ..self }
+    pub fn with_at_least(self, field: &'static str, minimum: u64) -> MessagePattern {
+        MessagePattern { minimum: Some((field, minimum)), ..self }
     }
 
     /// Leaves out the messages that were sent before this step.
-    pub fn since(self, first_step: u64) -> Pattern {
-        Pattern { first_step, ..self }
+    pub fn sent_since(self, first_step: u64) -> MessagePattern {
+        MessagePattern { first_step, ..self }
     }
 
     pub fn matches(&self, message: &dyn AnyEnvelope) -> bool {
@@ -101,7 +101,7 @@ impl Pattern {
         let reaches = |(field, minimum)| position(read(field)) >= minimum;
 
         message.kind() == self.kind
-            && message.step() >= self.first_step
+            && message.sent_in_step() >= self.first_step
             && self.equal.iter().all(|(field, value)| read(field) == *value)
             && self.minimum.is_none_or(reaches)
     }
@@ -115,10 +115,10 @@ pub(super) fn position(field: Datum) -> u64 {
     }
 }
 
-impl Exchange {
+impl RoundMessages {
     /// A request, and the reply that grants it.
-    pub fn new(owner: NodeId, request: Pattern, grant: Pattern) -> Exchange {
-        Exchange { owner, requests: vec![request], grant: Some(grant) }
+    pub fn new(owner: NodeId, request: MessagePattern, grant: MessagePattern) -> RoundMessages {
+        RoundMessages { owner, requests: vec![request], grant: Some(grant) }
     }
 
     pub fn is_request(&self, message: &dyn AnyEnvelope, voter: NodeId) -> bool {
@@ -139,29 +139,29 @@ impl Exchange {
 
 impl Tally {
     /// Creates a tally. Those of the `agreed` nodes that do not vote are not counted.
-    pub fn new(wanted: Wanted, exchange: Exchange, voters: Voters, agreed: NodeSet) -> Tally {
+    pub fn new(awaited: AwaitedReply, exchange: RoundMessages, voters: Voters, agreed: NodeSet) -> Tally {
         Tally {
-            wanted,
-            counted: agreed.among(voters.all()),
+            awaited,
+            counted: agreed.intersection(voters.all()),
             voters,
-            exchange,
-            is_beaten: false,
+            messages: exchange,
+            cannot_succeed: false,
             is_rule_changed: false,
         }
     }
 
     /// Names the rule that says how many must agree.
-    pub fn required_by(self, rule: &Rule, facts: &Facts) -> Tally {
+    pub fn with_quorum_rule(self, rule: &Rule, facts: &Facts) -> Tally {
         Tally { is_rule_changed: rule.injected_bug(facts).is_some(), ..self }
     }
 
     /// The voters that the owner has not counted.
-    pub fn missing(&self) -> Missing {
-        Missing { nodes: self.voters.all().without(self.counted), exchange: self.exchange.clone() }
+    pub fn uncounted_voters(&self) -> AwaitedNodes {
+        AwaitedNodes { nodes: self.voters.all().without(self.counted), messages: self.messages.clone() }
     }
 
     /// The missing voters whose agreement is in flight, even if it is delayed or its link is cut.
-    pub fn in_flight(&self, facts: &Facts) -> NodeSet {
+    pub fn voters_in_flight(&self, facts: &Facts) -> NodeSet {
         self.granters(facts.messages.iter().map(|flight| flight.message()))
     }
 
@@ -169,9 +169,9 @@ impl Tally {
     /// those with a request or an agreement in flight.
     pub fn can_finish_without_resending(&self, agreed: NodeSet, facts: &Facts) -> bool {
         let in_flight = facts.messages.iter().map(|flight| flight.message());
-        let requests = in_flight.filter(|message| self.exchange.is_request(*message, message.to()));
+        let requests = in_flight.filter(|message| self.messages.is_request(*message, message.to()));
         let asked: NodeSet = requests.map(|request| request.to()).collect();
-        self.voters.is_quorum(self.counted.or(agreed).or(asked).or(self.in_flight(facts)))
+        self.voters.is_quorum(self.counted.union(agreed).union(asked).union(self.voters_in_flight(facts)))
     }
 
     /// The missing voters whose agreement is in flight and can arrive.
@@ -182,66 +182,69 @@ impl Tally {
 
     fn granters<'a>(&self, messages: impl Iterator<Item = &'a dyn AnyEnvelope>) -> NodeSet {
         let uncounted = messages.filter(|message| !self.counted.contains(message.from()));
-        let grants = uncounted.filter(|message| self.exchange.is_grant(*message, message.from()));
+        let grants = uncounted.filter(|message| self.messages.is_grant(*message, message.from()));
         grants.map(|grant| grant.from()).collect()
     }
 
     /// The count for a card or a table. `key` is the catalog key of its text.
-    pub fn count(&self, key: &'static str) -> Count {
+    pub fn counted_progress(&self, key: &'static str) -> QuorumProgress {
         self.count_with(key, NodeSet::default())
     }
 
     /// The count of a round, which includes the replies that are in flight.
-    pub fn progress(&self, key: &'static str, facts: &Facts) -> Count {
+    pub fn progress_with_in_flight(&self, key: &'static str, facts: &Facts) -> QuorumProgress {
         if self.is_rule_changed {
-            return self.count("tracker.count-bug");
+            return self.counted_progress("tracker.count-bug");
         }
-        if self.is_beaten {
-            return self.count("tracker.count-beaten");
+        if self.cannot_succeed {
+            return self.counted_progress("tracker.count-beaten");
         }
         self.count_with(key, self.coming(facts))
     }
 
-    fn count_with(&self, key: &'static str, coming: NodeSet) -> Count {
-        let parts = self.voters.sets.iter().map(|set| Quorum {
-            have: self.counted.among(set.nodes).len(),
-            coming: coming.among(set.nodes).len(),
+    fn count_with(&self, key: &'static str, coming: NodeSet) -> QuorumProgress {
+        let parts = self.voters.sets.iter().map(|set| QuorumCount {
+            agreed: self.counted.intersection(set.nodes).len(),
+            in_flight: coming.intersection(set.nodes).len(),
             needed: set.needed,
-            all: set.nodes.len(),
+            asked: set.nodes.len(),
         });
-        Count { key, parts: parts.collect() }
+        QuorumProgress { text_key: key, quorums: parts.collect() }
     }
 
     /// Says how many replies the owner of a campaign had, if it needed one ordinary majority.
-    pub fn past_sentence(&self) -> Option<UiText> {
-        let key = match self.wanted {
+    pub fn past_tense_sentence(&self) -> Option<UiText> {
+        let key = match self.awaited {
             _ if self.voters.sets.len() > 1 || self.is_rule_changed => return None,
-            Wanted::PreVotes => "attempt.had-pre-votes",
-            Wanted::Votes => "attempt.had-votes",
-            Wanted::Promises => "attempt.had-promises",
-            Wanted::Acceptances => "attempt.had-acceptances",
-            Wanted::Copies | Wanted::Confirmations | Wanted::Acks | Wanted::YesVotes => return None,
+            AwaitedReply::PreVotes => "attempt.had-pre-votes",
+            AwaitedReply::Votes => "attempt.had-votes",
+            AwaitedReply::Promises => "attempt.had-promises",
+            AwaitedReply::Acceptances => "attempt.had-acceptances",
+            AwaitedReply::Copies
+            | AwaitedReply::ReadConfirmations
+            | AwaitedReply::Acks
+            | AwaitedReply::YesVotes => return None,
         };
-        Some(self.count(key).text())
+        Some(self.counted_progress(key).text())
     }
 
     /// Says how many replies the owner has, and how many it needs.
     pub fn sentence(&self) -> UiText {
-        let key = match self.wanted {
+        let key = match self.awaited {
             _ if self.voters.sets.len() > 1 => "round.has-joint",
             _ if self.is_rule_changed => "round.has-with-bug",
-            Wanted::PreVotes if self.is_beaten => "round.has-too-few-pre-votes",
-            Wanted::Votes if self.is_beaten => "round.has-too-few",
-            Wanted::PreVotes => "round.has-pre-votes",
-            Wanted::Votes => "round.has-votes",
-            Wanted::Copies => "round.has-copies",
-            Wanted::Confirmations => "round.has-confirmations",
-            Wanted::Promises => "round.has-promises",
-            Wanted::Acceptances => "round.has-acceptances",
-            Wanted::Acks => "round.has-acks",
-            Wanted::YesVotes => "round.has-yes-votes",
+            AwaitedReply::PreVotes if self.cannot_succeed => "round.has-too-few-pre-votes",
+            AwaitedReply::Votes if self.cannot_succeed => "round.has-too-few",
+            AwaitedReply::PreVotes => "round.has-pre-votes",
+            AwaitedReply::Votes => "round.has-votes",
+            AwaitedReply::Copies => "round.has-copies",
+            AwaitedReply::ReadConfirmations => "round.has-confirmations",
+            AwaitedReply::Promises => "round.has-promises",
+            AwaitedReply::Acceptances => "round.has-acceptances",
+            AwaitedReply::Acks => "round.has-acks",
+            AwaitedReply::YesVotes => "round.has-yes-votes",
         };
-        let numbers = self.count(key).text().values;
-        UiText { key: key.into(), values: numbers }.with("node", self.exchange.owner)
+        let numbers = self.counted_progress(key).text().arguments;
+        UiText { key: key.into(), arguments: numbers }.with("node", self.messages.owner)
     }
 }

@@ -67,7 +67,8 @@ fn is_repeated(view: &NodeView<'_>) -> bool {
 
 fn has_counted_acceptor(view: &NodeView<'_>) -> bool {
     let ballot = view.message_ballot("ballot").unwrap();
-    let mut flags = paxos::fields::HEARD.nodes_in(view.sender().into_iter().collect(), ballot.key());
+    let mut flags =
+        paxos::fields::ACCEPTANCES.nodes_in_epoch(view.sender().into_iter().collect(), ballot.to_key());
     flags.any(|flag| view.me.read(flag) == Datum::Flag(true))
 }
 
@@ -82,7 +83,7 @@ fn transaction_record(view: &NodeView<'_>) -> Option<String> {
 fn false_claims(case: &PracticeCase) -> Vec<(&'static str, String)> {
     let catalog = Language::En.catalog();
     let answer = catalog.format(&case.answers().nth(case.correct_index()).unwrap());
-    let key = format!("{answer} {} {}", case.why(catalog), catalog.format(&case.remember()));
+    let key = format!("{answer} {} {}", case.why(catalog), catalog.format(&case.takeaway()));
     let about_case = GENERAL_PHRASES.iter().fold(key.to_lowercase(), |text, phrase| text.replace(phrase, ""));
 
     let mut found = Vec::new();

@@ -8,7 +8,7 @@ use super::PracticeRule;
 use crate::model::{Diagnostic, UiText};
 use crate::practice::givens::Givens;
 use crate::practice::rng::{Rng, shuffle};
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 
 mod acceptors;
 mod histories;
@@ -31,7 +31,7 @@ pub struct ClusterQuestion {
     /// What the answer depends on besides the table.
     pub(crate) facts: Vec<UiText>,
     /// The question itself.
-    pub(crate) asks: UiText,
+    pub(crate) question_text: UiText,
     /// The answers in the order shown.
     pub(crate) answers: Vec<UiText>,
     /// The index of the right answer.
@@ -106,7 +106,7 @@ pub(super) fn traps(rule: &str) -> impl Iterator<Item = &'static str> {
 /// A random question with this trap.
 pub(crate) async fn find(rng: &mut Rng, rule: &str, trap: &str) -> Result<ClusterQuestion, Diagnostic> {
     let kind = KINDS.iter().find(|kind| kind.rule.name == rule);
-    let kind = kind.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))?;
+    let kind = kind.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
     for attempt in 1..=MAX_ATTEMPTS {
         if let Some(draft) = (kind.draft)(rng)
             && draft.trap == trap
@@ -114,10 +114,10 @@ pub(crate) async fn find(rng: &mut Rng, rule: &str, trap: &str) -> Result<Cluste
             return Ok(build_question(kind.rule, draft, rng));
         }
         if attempt % ATTEMPTS_PER_PAUSE == 0 {
-            pause().await;
+            yield_now().await;
         }
     }
-    Err(Diagnostic::plain("practice.trouble.none"))
+    Err(Diagnostic::from_key("practice.trouble.none"))
 }
 
 /// Picks the most tempting wrong answers of a draft, and shuffles them with the right one.
@@ -137,7 +137,7 @@ fn build_question(rule: PracticeRule, draft: Draft, rng: &mut Rng) -> ClusterQue
         intro: rule_text(rule, "intro", node_count),
         givens: draft.givens,
         facts: vec![rule_text(rule, "facts", node_count)],
-        asks: rule_text(rule, "asks", node_count),
+        question_text: rule_text(rule, "asks", node_count),
         right: answers.iter().position(|answer| *answer == draft.right).unwrap_or_default(),
         answers,
         why: draft.why,

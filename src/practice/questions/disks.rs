@@ -4,7 +4,7 @@
 //! Such logs rarely come about in a short random run. So they are made by a simplified Raft without messages, in
 //! which nodes are referred to by their indexes.
 
-use crate::model::{NodeId, majority};
+use crate::model::{NodeId, majority_size};
 use crate::practice::rng::{Rng, random_amount};
 use crate::sim::cluster::InitialFields;
 
@@ -101,7 +101,7 @@ fn elect(rng: &mut Rng, disks: &mut [Disk], candidate: usize, term: u64) -> bool
             votes += 1;
         }
     }
-    votes >= majority(disks.len())
+    votes >= majority_size(disks.len())
 }
 
 /// The leader copies its log to about half of the nodes, perhaps without its last entry. Conflicting entries are removed.

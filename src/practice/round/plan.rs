@@ -52,7 +52,7 @@ pub struct AskedCase {
     /// Whether the first answer was right. `None` before an answer.
     pub right: Option<bool>,
     /// Whether it is a second question about the message before.
-    pub more: bool,
+    pub is_follow_up: bool,
 }
 
 /// The questions so far, and the plan for the next ones.
@@ -115,7 +115,7 @@ impl RoundPlan {
             rule: question.rule().name,
             trap: question.trap(),
             right: None,
-            more: false,
+            is_follow_up: false,
         });
         self.seen.insert(question.signature());
         if let Some(case) = question.case() {
@@ -126,7 +126,7 @@ impl RoundPlan {
     pub fn record_follow_up(&mut self, question: &Question) {
         self.record_question(question);
         if let Some(asked) = self.asked.last_mut() {
-            asked.more = true;
+            asked.is_follow_up = true;
         }
     }
 
@@ -139,7 +139,7 @@ impl RoundPlan {
         }
 
         current.right = Some(is_right);
-        self.mastery.take(current.rule, current.trap, is_right, self.today);
+        self.mastery.record_answer(current.rule, current.trap, is_right, self.today);
         if !is_right {
             self.retries.push_back(Retry { due: retry_due, rule: current.rule, trap: current.trap });
         }
@@ -163,7 +163,7 @@ impl RoundPlan {
     fn is_follow_up_due(&self) -> bool {
         let Some(current) = self.asked.last() else { return false };
         let was_right = current.right == Some(true);
-        let was_follow_up = current.more;
+        let was_follow_up = current.is_follow_up;
         if self.is_placement || !was_right || was_follow_up {
             return false;
         }
@@ -184,7 +184,7 @@ impl RoundPlan {
 
     async fn next_placement_question(&mut self) -> Result<Question, Diagnostic> {
         let rung = placement::questions(&self.placement_answers()).get(self.asked.len()).copied();
-        let rung = rung.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))?;
+        let rung = rung.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
 
         // The random runs of one draw may have no such case.
         for _ in 0..MAX_FAILED_DRAWS {
@@ -192,7 +192,7 @@ impl RoundPlan {
                 return Ok(question);
             }
         }
-        Err(Diagnostic::plain("practice.trouble.none"))
+        Err(Diagnostic::from_key("practice.trouble.none"))
     }
 
     /// Whether too few different rules have come up so far.
@@ -254,7 +254,7 @@ impl RoundPlan {
                 break;
             }
         }
-        similar_questions.into_iter().next().ok_or_else(|| Diagnostic::plain("practice.trouble.none"))
+        similar_questions.into_iter().next().ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))
     }
 
     /// Whether the round has had a question that looks the same.
@@ -315,10 +315,10 @@ impl RoundPlan {
             RuleRank {
                 must_wait: needs_more_rules && times_asked > 0,
                 times_asked: times_asked + usize::from(self.mastery.is_mastered(rule)),
-                tie_breaker: self.rng.number(),
+                tie_breaker: self.rng.next_u64(),
             }
         });
-        rarest.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))
+        rarest.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
     }
 
     /// A trap that the learner has never met if there is one, and otherwise the one that the round has asked least.
@@ -330,9 +330,9 @@ impl RoundPlan {
     ) -> Result<&'static str, Diagnostic> {
         let rarest = traps(rule).min_by_key(|trap| {
             let is_familiar = !self.is_new_to_learner(rule, trap, rejected);
-            (is_familiar, occurrences(asked_traps, trap), self.rng.number())
+            (is_familiar, occurrences(asked_traps, trap), self.rng.next_u64())
         });
-        rarest.ok_or_else(|| Diagnostic::plain("practice.trouble.nothing"))
+        rarest.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
     }
 
     /// Whether the learner has practiced the rule but never met this trap, and the trap has not just been rejected.

@@ -8,11 +8,11 @@
 //! - `why_name`: The name in a `why` question. Without one, the user cannot ask about the field.
 //! - `storage`: `DISK` means that the field survives a crash.
 //! - `read`: Reads the value from a node.
-//! - `diagram`: Where a lesson's diagram shows the field; see [`PictureSlot`](crate::model::PictureSlot).
+//! - `diagram`: Where a lesson's diagram shows the field; see [`DiagramPosition`](crate::model::DiagramPosition).
 
 use super::Active;
 use crate::model::Datum;
-use crate::model::PictureSlot::{Bare, Table};
+use crate::model::DiagramPosition::{CardWithoutName, Table};
 use crate::protocol::DISK;
 
 fields! {
@@ -35,6 +35,6 @@ fields! {
         why_name: "store",
         storage: DISK,
         read: |server| &server.disk.store,
-        diagram: Bare,
+        diagram: CardWithoutName,
     }
 }

@@ -1,7 +1,7 @@
 //! The overview of active replication: how far the newest commands have spread, and each node's order of
 //! execution.
 //!
-//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`Round`]
+//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`TrackedRound`]
 //! shows how far one exchange of messages has come, as a position in a list of phases. The table has a row for each
 //! node, with columns for its state and a grid of [`Tile`]s. Strings such as `table.commands` are keys in the message
 //! catalog, and a *hue* is the number of a color.
@@ -10,7 +10,8 @@ use super::Active;
 use super::fields::STORE;
 use super::message::COMMAND;
 use crate::model::overview::{
-    Count, NodeRow, NodeTable, Overview, Pattern, Round, Source, StateColumn, Tile, log_grid, store_line,
+    MessagePattern, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress, StateColumn, Tile,
+    TrackedRound, log_grid, store_cell,
 };
 use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeSet, Request, UiText};
 
@@ -22,11 +23,11 @@ const MAX_ROUNDS: usize = 2;
 /// The least width of the column that shows the store, in characters.
 const MIN_STORE_WIDTH: usize = 8;
 
-pub(super) fn overview(source: &Source<'_>) -> Overview {
+pub(super) fn overview(source: &OverviewInput<'_>) -> Overview {
     let facts = source.facts;
-    let requests = facts.clients.newest().map(|(_, request)| request);
+    let requests = facts.clients.newest_first().map(|(_, request)| request);
     // Only a read has a mode.
-    let writes: Vec<&Request> = requests.filter(|request| request.mode.is_none()).collect();
+    let writes: Vec<&Request> = requests.filter(|request| request.read_mode.is_none()).collect();
 
     Overview { summary: vec![summary(facts)], rounds: rounds(&writes, source), table: table(source, &writes) }
 }
@@ -39,21 +40,21 @@ fn summary(facts: &Facts) -> UiText {
 }
 
 fn executed(node: &NodeFacts) -> &Log {
-    &node.of::<Active>().disk.executed
+    &node.state_as::<Active>().disk.executed
 }
 
 /// The rounds of the latest writes and of the one that the screen explains, oldest first.
 /// Here and below, `writes` begins with the newest.
-fn rounds(writes: &[&Request], source: &Source<'_>) -> Vec<Round> {
+fn rounds(writes: &[&Request], source: &OverviewInput<'_>) -> Vec<TrackedRound> {
     if writes.is_empty() {
-        return vec![Round::new("tracker.next-command".into(), None, &PHASES).waiting()];
+        return vec![TrackedRound::new("tracker.next-command".into(), None, &PHASES).not_started()];
     }
 
     // Logs hold only the text of a command, so requests with the same text share a round.
     let mut shown = writes[..writes.len().min(MAX_ROUNDS)].to_vec();
     shown.dedup_by_key(|write| write.command.clone());
 
-    let explained = source.explained.and_then(|message| message.field("text"));
+    let explained = source.explained_message.and_then(|message| message.field("text"));
     let is_explained = |write: &&Request| explained == Some(Datum::from(&write.command));
     if explained.is_some() && !shown.iter().any(is_explained) {
         shown.extend(writes.iter().copied().find(is_explained));
@@ -62,15 +63,15 @@ fn rounds(writes: &[&Request], source: &Source<'_>) -> Vec<Round> {
 }
 
 /// Shows how many nodes have executed a command as often as it was requested.
-fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
+fn round(write: &Request, writes: &[&Request], facts: &Facts) -> TrackedRound {
     let command = &write.command;
     let requests = writes.iter().filter(|other| other.command == *command).count();
     let text = |key| UiText::plain(key).with("value", Tile::label(Some(command))).with("count", requests);
 
     let title = text(if requests > 1 { "tracker.command-repeated" } else { "tracker.command" });
-    let round = Round::new(title.with("node", write.node), Some(write.node), &PHASES)
-        .about("text", command)
-        .serving(write.ticket);
+    let round = TrackedRound::new(title.with("node", write.node), Some(write.node), &PHASES)
+        .with_message_field("text", command)
+        .with_ticket(write.ticket);
     let lacking = facts.nodes.iter().filter(|node| times_executed(node, command) < requests);
     let lacking: NodeSet = lacking.map(|node| node.id).collect();
     if lacking.is_empty() {
@@ -78,20 +79,21 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> Round {
     }
 
     let round = if requests > 1 {
-        Round { sentence: Some(text("round.unapplied-repeat").with("names", lacking)), ..round }
+        TrackedRound { stall_sentence: Some(text("round.unapplied-repeat").with("names", lacking)), ..round }
     } else {
         // To name only those that lack this command would deny the gaps of the others.
         let others = facts.nodes.iter().filter(|node| has_other_gap(node, command, writes, facts));
         let others: NodeSet = others.map(|node| node.id).collect();
         let key = if others.is_empty() { "round.unapplied" } else { "round.unapplied-more" };
-        let news = vec![Pattern::of(&COMMAND).with("text", command)];
-        round.spreading(news, lacking, text(key).with("others", others.or(lacking)))
+        let news = vec![MessagePattern::of(&COMMAND).with("text", command)];
+        round.with_uninformed_nodes(news, lacking, text(key).with("others", others.union(lacking)))
     };
     match facts.nodes.len() - lacking.len() {
         0 => round,
-        executors => {
-            round.at(EXECUTE_PHASE, Some(Count::new("tracker.count-nodes", executors, facts.nodes.len())))
-        }
+        executors => round.at_phase(
+            EXECUTE_PHASE,
+            Some(QuorumProgress::new("tracker.count-nodes", executors, facts.nodes.len())),
+        ),
     }
 }
 
@@ -108,14 +110,16 @@ fn times_executed(node: &NodeFacts, command: &Command) -> usize {
     entries.iter().filter(|(_, entry)| entry.command.as_ref() == Some(command)).count()
 }
 
-fn table(source: &Source<'_>, writes: &[&Request]) -> NodeTable {
+fn table(source: &OverviewInput<'_>, writes: &[&Request]) -> NodeTable {
     let facts = source.facts;
     let len = facts.nodes.iter().map(|node| executed(node).last_index()).max().unwrap_or(0);
     let focus = len;
 
     // The number of a column is its priority: if space is short, the columns with the lowest ones stay.
-    let columns =
-        vec![StateColumn::role(facts), StateColumn::of_field(&STORE, 1, facts).at_least(MIN_STORE_WIDTH)];
+    let columns = vec![
+        StateColumn::role(facts),
+        StateColumn::of_field(&STORE, 1, facts).with_min_width(MIN_STORE_WIDTH),
+    ];
 
     NodeTable {
         title: "table.commands".into(),
@@ -123,13 +127,13 @@ fn table(source: &Source<'_>, writes: &[&Request]) -> NodeTable {
         rows: facts.nodes.iter().map(row).collect(),
         columns,
         grid: log_grid(source, "table.index", (len, focus), |node, index| tile(node, index, writes))
-            .ending_at(facts, |node| executed(node).last_index()),
+            .with_log_ends(facts, |node| executed(node).last_index()),
         ..NodeTable::default()
     }
 }
 
 fn row(node: &NodeFacts) -> NodeRow {
-    NodeRow::new(node, None).with_body(vec![store_line(node.read(STORE.whole()))])
+    NodeRow::new(node, None).with_card_lines(vec![store_cell(node.read(STORE.whole()))])
 }
 
 /// The command that a node executed at an index. It has the color of its request, so that different orders stand out.

@@ -13,24 +13,24 @@ impl AnswerFields<'_> {
     }
 
     /// The error for a field that is missing or has an invalid value.
-    pub(crate) fn wrong(&self, name: &'static str) -> Diagnostic {
+    pub(crate) fn invalid_field(&self, name: &'static str) -> Diagnostic {
         if let Some(fields) = self.0.as_object()
             && !fields.contains_key(name)
         {
             let present: Vec<&str> = fields.keys().map(String::as_str).collect();
-            let error = Diagnostic::plain("written.missing-field").with("name", String::from(name));
+            let error = Diagnostic::from_key("written.missing-field").with("name", String::from(name));
             return error.with("names", present.join(", "));
         }
 
-        Diagnostic::word("written.field", &self.get(name).to_string()).with("name", String::from(name))
+        Diagnostic::about_word("written.field", &self.get(name).to_string()).with("name", String::from(name))
     }
 
     pub(crate) fn flag(&self, name: &'static str) -> Result<bool, Diagnostic> {
-        self.get(name).as_bool().ok_or_else(|| self.wrong(name))
+        self.get(name).as_bool().ok_or_else(|| self.invalid_field(name))
     }
 
     pub(crate) fn number(&self, name: &'static str) -> Result<u64, Diagnostic> {
-        self.get(name).as_u64().ok_or_else(|| self.wrong(name))
+        self.get(name).as_u64().ok_or_else(|| self.invalid_field(name))
     }
 
     /// Reads an optional string. A number is accepted too, and converted.
@@ -39,19 +39,19 @@ impl AnswerFields<'_> {
             Value::Null => Ok(None),
             Value::String(text) => Ok(Some(text.clone())),
             Value::Number(number) => Ok(Some(number.to_string())),
-            _ => Err(self.wrong(name)),
+            _ => Err(self.invalid_field(name)),
         }
     }
 
     pub(crate) fn node(&self, name: &'static str) -> Result<NodeId, Diagnostic> {
-        parse_node(self.get(name)).ok_or_else(|| self.wrong(name))
+        parse_node(self.get(name)).ok_or_else(|| self.invalid_field(name))
     }
 
     /// Reads a list of node names. Anything other than a list counts as an empty one.
     pub(crate) fn nodes(&self, name: &'static str) -> Result<NodeSet, Diagnostic> {
         let mut nodes = NodeSet::default();
         for item in self.get(name).as_array().into_iter().flatten() {
-            let node = parse_node(item).ok_or_else(|| self.wrong(name))?;
+            let node = parse_node(item).ok_or_else(|| self.invalid_field(name))?;
             nodes.insert(node);
         }
         Ok(nodes)
@@ -64,8 +64,8 @@ impl AnswerFields<'_> {
             return Ok(None);
         }
 
-        let round = ballot["round"].as_u64().ok_or_else(|| self.wrong(name))?;
-        let proposer = parse_node(&ballot["proposer"]).ok_or_else(|| self.wrong(name))?;
+        let round = ballot["round"].as_u64().ok_or_else(|| self.invalid_field(name))?;
+        let proposer = parse_node(&ballot["proposer"]).ok_or_else(|| self.invalid_field(name))?;
         Ok(Some(Ballot { round, proposer }))
     }
 }

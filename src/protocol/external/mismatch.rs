@@ -4,7 +4,7 @@
 //! protocol's adapter decides which fields and messages matter.
 
 use super::difference::Difference;
-use crate::model::rule::{EXPECTED, RECORDED};
+use crate::model::rule::{EXPECTED_RULE_TEXT, RECORDED_VIOLATION};
 use crate::model::{Datum, NodeId, Reason, Rule};
 use crate::protocol::{Effect, Effects, Message, Protocol};
 
@@ -32,7 +32,7 @@ pub(crate) fn differing_field<P: Protocol>(
         return None;
     }
 
-    let server = P::WRITTEN?;
+    let server = P::EXTERNAL_SERVER?;
     let actual_state = server.state_of(actual);
     let expected_state = server.state_of(expected);
     names.iter().copied().find(|name| actual_state[name] != expected_state[name])
@@ -45,7 +45,7 @@ pub(crate) fn wrong_field<P: Protocol>(
     expected: &P,
     out: &Effects<P>,
 ) -> Option<Reason> {
-    let server = P::WRITTEN?;
+    let server = P::EXTERNAL_SERVER?;
     let actual_state = server.state_of(actual);
     let expected_state = server.state_of(expected);
     let Difference { path, actual, expected } = Difference::in_field(name, &actual_state, &expected_state);
@@ -69,7 +69,7 @@ pub(crate) fn missing_message<P: Protocol>(
 
     let key = if difference.is_some() { "try.step.message-field" } else { "try.step.message-missing" };
     let mut reason = violation(out.node, main_rule(out), key, &message_arguments(to, missing));
-    reason.values.extend(difference.into_iter().flatten());
+    reason.arguments.extend(difference.into_iter().flatten());
     Some(reason)
 }
 
@@ -112,12 +112,12 @@ fn field_arguments(name: &str, actual: Datum, expected: Datum) -> [Argument; 3] 
 }
 
 fn message_arguments(to: NodeId, message: &impl Message) -> [Argument; 2] {
-    [("to", to.into()), ("type", String::from(message.kind().trace).into())]
+    [("to", to.into()), ("type", String::from(message.kind().trace_name).into())]
 }
 
 /// The messages that a step sends, with their receivers.
 pub(crate) fn sent_by<P: Protocol>(out: &Effects<P>) -> impl Iterator<Item = (NodeId, &P::Message)> {
-    out.all.iter().filter_map(|effect| match effect {
+    out.list.iter().filter_map(|effect| match effect {
         Effect::Send { to, message } => Some((*to, message)),
         _ => None,
     })
@@ -125,12 +125,12 @@ pub(crate) fn sent_by<P: Protocol>(out: &Effects<P>) -> impl Iterator<Item = (No
 
 /// The rule that decided a step: the last one that it followed, or else the protocol's first rule.
 pub(crate) fn main_rule<P: Protocol>(out: &Effects<P>) -> &'static Rule {
-    followed(out).last().unwrap_or(P::PROFILE.rules[0])
+    followed_rules(out).last().unwrap_or(P::PROFILE.rules[0])
 }
 
 /// The rules that a step followed.
-pub(crate) fn followed<P: Protocol>(out: &Effects<P>) -> impl Iterator<Item = &'static Rule> {
-    out.all.iter().filter_map(|effect| match effect {
+pub(crate) fn followed_rules<P: Protocol>(out: &Effects<P>) -> impl Iterator<Item = &'static Rule> {
+    out.list.iter().filter_map(|effect| match effect {
         Effect::Because(reason) => Some(reason.rule),
         _ => None,
     })
@@ -144,17 +144,17 @@ pub(crate) fn violation(
     arguments: &[Argument],
 ) -> Reason {
     let mut reason = Reason::new(rule, node, None);
-    reason.values.extend_from_slice(arguments);
-    reason.broken_with_text(&RECORDED, key);
+    reason.arguments.extend_from_slice(arguments);
+    reason.violated_by_with_text(&RECORDED_VIOLATION, key);
     reason
 }
 
 /// Makes a mismatch the first reason of a step. The other reasons then describe what was expected instead.
-pub(crate) fn blame<P: Protocol>(mismatch: Reason, out: &mut Effects<P>) {
-    for effect in &mut out.all {
+pub(crate) fn put_mismatch_first<P: Protocol>(mismatch: Reason, out: &mut Effects<P>) {
+    for effect in &mut out.list {
         if let Effect::Because(reason) = effect {
-            reason.says = EXPECTED;
+            reason.text_name = EXPECTED_RULE_TEXT;
         }
     }
-    out.all.insert(0, Effect::Because(mismatch));
+    out.list.insert(0, Effect::Because(mismatch));
 }

@@ -24,14 +24,14 @@ pub(super) fn forget(disk: &mut Disk, out: &mut Out) {
 
 /// `forget-promise` and `forget-all`: a crash erases state that should have been persisted.
 fn lose_state(disk: &mut Disk, out: &mut Out) {
-    let forgets_all = out.world.breaks(&FORGET_ALL);
+    let forgets_all = out.world.has_bug(&FORGET_ALL);
     let bug = if forgets_all { &FORGET_ALL } else { &FORGET_PROMISE };
-    if disk.promised.is_none() || !out.world.breaks(bug) {
+    if disk.promised.is_none() || !out.world.has_bug(bug) {
         return;
     }
 
-    let reason = out.because(&RESTART).had("promised", disk.promised, &PROMISED);
-    reason.had("accepted", Accepted(&disk.accepted), &SLOTS).broken(bug);
+    let reason = out.because(&RESTART).with_old_value("promised", disk.promised, &PROMISED);
+    reason.with_old_value("accepted", Accepted(&disk.accepted), &SLOTS).violated_by(bug);
 
     disk.promised = None;
     if forgets_all {
@@ -41,13 +41,13 @@ fn lose_state(disk: &mut Disk, out: &mut Out) {
 
 /// `promise-as-accepted`: after a crash, every accepted proposal has the promised ballot.
 fn raise_accepted_ballots(disk: &mut Disk, out: &mut Out) {
-    if !out.world.breaks(&PROMISE_AS_ACCEPTED) {
+    if !out.world.has_bug(&PROMISE_AS_ACCEPTED) {
         return;
     }
 
     for (slot, (ballot, value)) in Arc::make_mut(&mut disk.accepted) {
         if let Some(reason) = bugs::raise_accepted_ballot(ballot, disk.promised, out) {
-            reason.had("value", value.clone(), SLOTS.index(*slot)).looked_at(&PROMISED);
+            reason.with_old_value("value", value.clone(), SLOTS.index(*slot)).reading_old(&PROMISED);
         }
     }
 }
@@ -59,13 +59,14 @@ pub(super) fn counted_ballot(
     ballot: Ballot,
     out: &mut Out,
 ) -> Ballot {
-    let awaiting_sender = proposer.filter(|proposer| !proposer.leads && !proposer.promises.contains(from));
+    let awaiting_sender =
+        proposer.filter(|proposer| !proposer.is_leader && !proposer.promises.contains(from));
     bugs::counted_ballot(ballot, awaiting_sender.map(|proposer| proposer.ballot), &PROPOSER, out)
 }
 
 /// `own-value`: whether a new leader treats slots with reported proposals as free.
 pub(super) fn ignores_reports(world: &World) -> bool {
-    world.breaks(&OWN_VALUE)
+    world.has_bug(&OWN_VALUE)
 }
 
 /// The value that a leader proposes for a client in the next free slot. A bug that affects it is added to the last
@@ -77,14 +78,17 @@ pub(super) fn proposed_value(
 ) -> SlotValue {
     // A slot with a reported proposal is taken for free only with `own-value`.
     if let Some((ballot, reported_value)) = reported {
-        out.reason().with("reported", *ballot).with("value", reported_value.clone()).broken(&OWN_VALUE);
+        out.last_reason()
+            .with("reported", *ballot)
+            .with("value", reported_value.clone())
+            .violated_by(&OWN_VALUE);
         return client_value;
     }
 
     // `adopt-nothing` proposes what the promises have reported, which is nothing.
-    if out.world.breaks(&ADOPT_NOTHING) {
+    if out.world.has_bug(&ADOPT_NOTHING) {
         let nothing = SlotValue { command: Some(NOTHING_REPORTED.into()), ..client_value };
-        out.reason().with("proposed", nothing.clone()).broken(&ADOPT_NOTHING);
+        out.last_reason().with("proposed", nothing.clone()).violated_by(&ADOPT_NOTHING);
         return nothing;
     }
     client_value

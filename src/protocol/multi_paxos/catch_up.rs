@@ -23,18 +23,31 @@ impl MultiPaxos {
     /// Asks the node that has announced a slot for the holes before it.
     pub(super) fn ask_for_missed(&self, announcer: NodeId, slot: u64, out: &mut Out) {
         if out.world.config.format < RunFormat::V5 {
-            out.send(announcer, Message::Learn(self.last_applied));
+            out.send(announcer, Message::RequestDecisions(self.last_applied));
         } else if slot == self.last_decided() {
-            out.send(announcer, Message::LearnMissing(self.last_applied, self.unapplied_slots()));
+            out.send(announcer, Message::RequestMissingDecisions(self.last_applied, self.unapplied_slots()));
         }
     }
 
     /// Asks the sender of a heartbeat for the slots that only it has applied (*Paxos Made Simple*, §2.3).
-    pub(super) fn ask_if_behind(&self, leader: NodeId, leader_applied: u64, answers: u64, out: &mut Out) {
+    pub(super) fn ask_if_behind(
+        &self,
+        leader: NodeId,
+        leader_applied: u64,
+        answered_requests: u64,
+        out: &mut Out,
+    ) {
         let last_applied = self.last_applied;
         if last_applied < leader_applied {
-            out.because(&rules::BEHIND).with("last", leader_applied).has("hole", last_applied + 1, &APPLIED);
-            out.send(leader, Message::Behind { last_applied, known: self.unapplied_slots(), answers });
+            out.because(&rules::BEHIND).with("last", leader_applied).with_new_value(
+                "hole",
+                last_applied + 1,
+                &APPLIED,
+            );
+            out.send(
+                leader,
+                Message::Behind { last_applied, known_slots: self.unapplied_slots(), answered_requests },
+            );
         }
     }
 
@@ -90,7 +103,7 @@ impl MultiPaxos {
         out.because(&rules::TELL)
             .with("slot", after)
             .with("count", missed.clone().count())
-            .looks_at(&DECIDED);
+            .reading_new(&DECIDED);
         for (slot, (ballot, value)) in missed {
             out.send(to, Message::Paxos(*slot, Decide(*ballot, value.clone())));
         }

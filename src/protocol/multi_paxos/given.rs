@@ -2,7 +2,7 @@
 
 use super::{Disk, MultiPaxos, NO_OP, Out, SlotValue, Slots};
 use crate::model::NodeId;
-use crate::model::text::number;
+use crate::model::text::parse_number;
 use crate::protocol::plant::{self, PlantError};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -12,7 +12,7 @@ pub(super) fn plant(disks: &mut [Disk], node: NodeId, field: &str, value: &str) 
     let disk = &mut disks[node.index()];
     match field {
         "promised" => {
-            disk.promised = Some(plant::ballot(value).ok_or(PlantError::BadValue("promised=2.n3"))?)
+            disk.promised = Some(plant::parse_ballot(value).ok_or(PlantError::BadValue("promised=2.n3"))?)
         }
         "accepted" => {
             disk.accepted =
@@ -49,7 +49,7 @@ pub(super) fn mark_chosen(node: &mut MultiPaxos, slots: &str, out: &mut Out) -> 
 /// Parses `1..3`, which includes both ends, or a single number.
 fn parse_range(text: &str) -> Option<RangeInclusive<u64>> {
     let (first, last) = text.split_once("..").unwrap_or((text, text));
-    let range = number(first)?..=number(last)?;
+    let range = parse_number(first)?..=parse_number(last)?;
     if range.is_empty() { None } else { Some(range) }
 }
 
@@ -61,12 +61,12 @@ fn parse_slots(text: &str) -> Option<Slots> {
             continue;
         }
 
-        let (ballot, command) = plant::proposal(proposal)?;
+        let (ballot, command) = plant::parse_proposal(proposal)?;
         let value = if command == NO_OP {
             SlotValue::default()
         } else {
             // Each slot holds a request of its own, with a number that no client will use.
-            SlotValue { command: Some(command.into()), request: u64::MAX - slot, reads: false }
+            SlotValue { command: Some(command.into()), request: u64::MAX - slot, is_read: false }
         };
         slots.insert(slot, (ballot, value));
     }

@@ -3,12 +3,13 @@
 //! A *prospect* is an outcome, such as a certain value being chosen, for which a search finds out whether it can
 //! still happen. A *query* is a search that is suggested to the user. The *parties* are the groups of nodes that can
 //! still agree during an outage. If none of them is a majority, the user is told that the majority is lost. A
-//! [`Poll`] shows, for each node, whether it has answered a request or the messages are still in flight.
+//! [`VoteCollection`] shows, for each node, whether it has answered a request or the messages are still in flight.
 
-use super::guarantees::{self, is_chosen, slots};
+use super::guarantees::{self, is_chosen, records_by_slot};
 use super::{MultiPaxos, Proposer, SlotValue, message};
 use crate::model::{
-    Command, Datum, Facts, NodeFacts, NodeSet, Poll, ProgressSpec, Query, Request, SafetyHistory, UiText,
+    Command, Datum, Facts, LivenessSpec, NodeFacts, NodeSet, Request, SafetyHistory, SuggestedSearch, UiText,
+    VoteCollection,
 };
 use crate::protocol::paxos;
 use crate::protocol::paxos::explain::grants::BallotRequest;
@@ -18,17 +19,17 @@ use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROPOSE};
 pub use super::why_not::WHY_NOT;
 
 /// What counts as progress: a client's command is chosen in some slot.
-pub const PURPOSE: ProgressSpec = ProgressSpec {
+pub const LIVENESS: LivenessSpec = LivenessSpec {
     // Whether a request has taken effect, even if its client has no reply.
-    done: is_request_chosen,
-    parties,
-    prospects: |facts| paxos::liveness::prospects(facts, is_command_chosen),
-    queries,
+    was_executed: is_request_chosen,
+    reachable_voters: parties,
+    possible_outcomes: |facts| paxos::liveness::possible_outcomes(facts, is_command_chosen),
+    suggested_searches: queries,
     // The default bounds, with which a search of three nodes takes seconds.
-    usual: &[("max-round", "2"), ("ask", "n1,n2")],
+    default_bounds: &[("max-round", "2"), ("ask", "n1,n2")],
     // How often timers may still fire in a search for progress.
-    last_chances: &[("timeouts", "1")],
-    ..ProgressSpec::PLAIN
+    dead_end_bounds: &[("timeouts", "1")],
+    ..LivenessSpec::DEFAULT
 };
 
 /// Whether this very request is chosen, and not just another one with the same command.
@@ -36,7 +37,7 @@ fn is_request_chosen(request: &Request, history: &SafetyHistory) -> bool {
     let value = SlotValue {
         command: Some(request.command.clone()),
         request: request.ticket.index,
-        reads: request.mode.is_some(),
+        is_read: request.read_mode.is_some(),
     };
     is_chosen(history, |chosen| *chosen == value)
 }
@@ -46,45 +47,45 @@ fn is_command_chosen(history: &SafetyHistory, command: &Command) -> bool {
 }
 
 /// The search to suggest: can one more value be chosen?
-fn queries(facts: &Facts) -> Vec<Query> {
+fn queries(facts: &Facts) -> Vec<SuggestedSearch> {
     let chosen = guarantees::list_values(facts.safety(), |ballots| &ballots.chosen).length();
     let about = if chosen == 0 { "complete.ask-chosen" } else { "complete.ask-chosen-again" };
-    vec![Query::new(format!("chosen|length > {chosen}"), about)]
+    vec![SuggestedSearch::new(format!("chosen|length > {chosen}"), about)]
 }
 
 /// Pairs of all voters and a group of them that can still agree during an outage. The list is empty if progress is possible
 /// without a majority.
 fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
-    if facts.broken.contains(&&paxos::rules::QUORUM_HALF) {
+    if facts.injected_bugs.contains(&&paxos::rules::QUORUM_HALF) {
         return Vec::new();
     }
 
     // A chosen value needs no more votes, even if its client is still waiting for the reply.
-    let mut requests = facts.clients.newest().map(|(_, request)| request);
+    let mut requests = facts.clients.newest_first().map(|(_, request)| request);
     if requests.any(|request| is_request_chosen(request, facts.safety()) && request.reply().is_none()) {
         return Vec::new();
     }
 
     let mut possible_acceptors = Vec::new();
-    slots(facts.safety()).each(|slot, ballots| {
+    records_by_slot(facts.safety()).for_each(|slot, ballots| {
         if ballots.chosen.is_empty() {
-            possible_acceptors.extend(ballots.may_accept(Some(slot), facts));
+            possible_acceptors.extend(ballots.possible_acceptors_by_proposal(Some(slot), facts));
         }
     });
-    paxos::liveness::parties(facts, possible_acceptors)
+    paxos::liveness::reachable_voters(facts, possible_acceptors)
 }
 
 /// The votes that a proposer is waiting for: promises, or acceptances in its first open slot.
-pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
-    let proposer = node.of::<MultiPaxos>().proposer.as_ref()?;
-    if proposer.leads {
-        poll_acceptances(node, proposer, facts)
+pub fn vote_collection(node: &NodeFacts, facts: &Facts) -> Option<VoteCollection> {
+    let proposer = node.state_as::<MultiPaxos>().proposer.as_ref()?;
+    if proposer.is_leader {
+        acceptance_collection(node, proposer, facts)
     } else {
-        Some(poll_promises(node, proposer, facts))
+        Some(promise_collection(node, proposer, facts))
     }
 }
 
-fn poll_promises(node: &NodeFacts, proposer: &Proposer, facts: &Facts) -> Poll {
+fn promise_collection(node: &NodeFacts, proposer: &Proposer, facts: &Facts) -> VoteCollection {
     let prepare = BallotRequest {
         kind: &PREPARE,
         reply_kind: &message::PROMISE,
@@ -93,14 +94,14 @@ fn poll_promises(node: &NodeFacts, proposer: &Proposer, facts: &Facts) -> Poll {
         granted_by: proposer.promises,
     };
     let question = UiText::plain("meter.promises").with("what", proposer.ballot);
-    prepare.poll(node, question, promised, facts)
+    prepare.vote_collection(node, question, promised, facts)
 }
 
 /// Returns `None` if the leader has no open slot.
-fn poll_acceptances(node: &NodeFacts, leader: &Proposer, facts: &Facts) -> Option<Poll> {
+fn acceptance_collection(node: &NodeFacts, leader: &Proposer, facts: &Facts) -> Option<VoteCollection> {
     let (&slot, (_, value)) = leader.slots.first_key_value()?;
     let ballot = leader.ballot;
-    let acceptors = node.of::<MultiPaxos>().tally.get(&(slot, ballot)).copied().unwrap_or_default();
+    let acceptors = node.state_as::<MultiPaxos>().tally.get(&(slot, ballot)).copied().unwrap_or_default();
 
     let propose = BallotRequest {
         kind: &PROPOSE,
@@ -111,5 +112,5 @@ fn poll_acceptances(node: &NodeFacts, leader: &Proposer, facts: &Facts) -> Optio
     };
     let proposal = format!("{slot}, {ballot}:{}", Datum::from(value.clone()));
     let question = UiText::plain("meter.accepted").with("what", proposal);
-    Some(propose.poll(node, question, promised, facts))
+    Some(propose.vote_collection(node, question, promised, facts))
 }

@@ -6,14 +6,14 @@
 //! - `name`: The name in traces, and in the expressions of scripts and lessons.
 //! - `fact_type`: The type in expressions. Without one, expressions cannot read the field.
 //! - `why_name`: The name in a `why` question. Without one, the user cannot ask about the field.
-//! - `storage`: `DISK` survives a crash, and `MEMORY` does not. `NOWHERE` marks a derived value, which traces omit.
+//! - `storage`: `DISK` survives a crash, and `MEMORY` does not. `DERIVED` marks a derived value, which traces omit.
 //! - `read`: Reads the value from a node.
 //! - `epoch`: The term, ballot or the like that the value belongs to. In another one, the same value counts as new.
-//! - `diagram`: Where a lesson's diagram shows the field; see [`PictureSlot`](crate::model::PictureSlot).
+//! - `diagram`: Where a lesson's diagram shows the field; see [`DiagramPosition`](crate::model::DiagramPosition).
 
 use super::Passive;
-use crate::model::PictureSlot::{Bare, Card, Status};
-use crate::protocol::{DISK, MEMORY, NOWHERE};
+use crate::model::DiagramPosition::{Card, CardTitle, CardWithoutName};
+use crate::protocol::{DERIVED, DISK, MEMORY};
 
 fields! {
     state: Passive;
@@ -24,9 +24,9 @@ fields! {
         fact_type: "'primary' or 'backup'",
         why_name: "role",
         storage: DISK,
-        read: |server| if server.leads() { "primary" } else { "backup" },
-        epoch: |server| if server.leads() { server.disk.view } else { 0 },
-        diagram: Status,
+        read: |server| if server.is_primary() { "primary" } else { "backup" },
+        epoch: |server| if server.is_primary() { server.disk.view } else { 0 },
+        diagram: CardTitle,
     }
 
     /// The newest view that the node knows.
@@ -40,12 +40,12 @@ fields! {
     }
 
     /// The number of writes in its state.
-    NUMBER {
+    WRITE_COUNT {
         name: "number",
         fact_type: "number",
         why_name: "number",
         storage: DISK,
-        read: |server| server.number(),
+        read: |server| server.write_count(),
         diagram: Card,
     }
 
@@ -56,11 +56,11 @@ fields! {
         why_name: "store",
         storage: DISK,
         read: |server| &server.disk.store,
-        diagram: Bare,
+        diagram: CardWithoutName,
     }
 
     /// Primary: the last write that each backup has confirmed.
-    HEARD {
+    BACKUP_ACKS {
         name: "heard",
         why_name: "heard",
         storage: MEMORY,
@@ -70,7 +70,7 @@ fields! {
     /// The writes that led to its state, which no real node would store.
     WRITES {
         name: "writes",
-        storage: NOWHERE,
+        storage: DERIVED,
         read: |server| &server.disk.writes,
     }
 }

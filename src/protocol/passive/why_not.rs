@@ -20,7 +20,7 @@ pub(super) static ALL: &[&WhyNot] =
 impl Passive {
     /// Whether this node is a primary that has executed a write but not acknowledged it.
     fn is_pending(&self, write: u64) -> bool {
-        self.leads() && self.acknowledged < write && write <= self.number()
+        self.is_primary() && self.acknowledged < write && write <= self.write_count()
     }
 }
 
@@ -32,8 +32,8 @@ fn about_write(key: &'static str, node: NodeId, write: u64) -> UiText {
 /// The arguments for which the question is open: each primary with each write whose client is waiting.
 fn pending_writes(facts: &Facts) -> Vec<Vec<Datum>> {
     let mut open = Vec::new();
-    for primary in facts.leaders().map(NodeFacts::of::<Passive>) {
-        for write in primary.acknowledged + 1..=primary.number() {
+    for primary in facts.leaders().map(NodeFacts::state_as::<Passive>) {
+        for write in primary.acknowledged + 1..=primary.write_count() {
             open.push(vec![primary.id.into(), write.into()]);
         }
     }
@@ -43,48 +43,50 @@ fn pending_writes(facts: &Facts) -> Vec<Vec<Datum>> {
 /// Names the backups that have not confirmed a write, and the obstacle of each.
 fn why_not_acknowledge(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node), Datum::Number(write)] = *arguments else { return Vec::new() };
-    let Some(primary) = facts.node(node).map(NodeFacts::of::<Passive>) else { return Vec::new() };
+    let Some(primary) = facts.node(node).map(NodeFacts::state_as::<Passive>) else { return Vec::new() };
     if !primary.is_pending(write) {
         return why_not_pending(node, write, facts);
     }
 
-    let missing = acks(primary, write, facts).missing();
+    let missing = acks(primary, write, facts).uncounted_voters();
     let summary = about_write("why-not.acks-missing", node, write)
         .with("count", primary.required_acks(&facts.config))
         .with("nodes", missing.nodes);
 
-    let mut obstacles = vec![Obstacle::Says(summary)];
-    for backup in facts.ahead_of(&facts.nodes[node.index()]).among(missing.nodes).iter() {
+    let mut obstacles = vec![Obstacle::Text(summary)];
+    for backup in facts.nodes_in_later_epoch(&facts.nodes[node.index()]).intersection(missing.nodes).iter() {
         let sentence = UiText::plain("why-not.later-view").with("node", node).with("other", backup);
-        obstacles.push(Obstacle::Says(sentence.with("view", facts.nodes[backup.index()].epoch)));
+        obstacles.push(Obstacle::Text(sentence.with("view", facts.nodes[backup.index()].epoch)));
     }
-    obstacles.extend([Obstacle::Voters(missing), Obstacle::Stopped(node), trial(node, write)]);
+    obstacles.extend([Obstacle::AwaitedVoters(missing), Obstacle::DownOrPaused(node), trial(node, write)]);
     obstacles
 }
 
 /// Says that a node is not working on this write, and when it gave up on the client, if it did.
 fn why_not_pending(node: NodeId, write: u64, facts: &Facts) -> Vec<Obstacle> {
     let mut obstacles = Vec::new();
-    let request =
-        facts.clients.newest().find(|(_, request)| request.node == node && request.ticket.index == write);
+    let request = facts
+        .clients
+        .newest_first()
+        .find(|(_, request)| request.node == node && request.ticket.index == write);
     if let Some((number, _)) = request {
-        obstacles.push(Obstacle::Abandoned(node, number));
+        obstacles.push(Obstacle::AbandonedRequest(node, number));
     }
 
-    obstacles.push(Obstacle::Says(about_write("why-not.not-pending", node, write)));
-    obstacles.push(Obstacle::Stopped(node));
+    obstacles.push(Obstacle::Text(about_write("why-not.not-pending", node, write)));
+    obstacles.push(Obstacle::DownOrPaused(node));
     obstacles
 }
 
 /// Runs a copy of the cluster to see whether a primary acknowledges a write before it steps down.
 fn trial(node: NodeId, write: u64) -> Obstacle {
     let goal = move |after: &NodeFacts, _: &SafetyHistory| {
-        let is_acknowledged = after.id == node && !after.of::<Passive>().is_pending(write);
+        let is_acknowledged = after.id == node && !after.state_as::<Passive>().is_pending(write);
         if is_acknowledged { Some(about_write("why-not.then-acknowledges", node, write)) } else { None }
     };
     let loss = move |after: &NodeFacts, _: &SafetyHistory| {
-        let has_stepped_down = after.id == node && !after.of::<Passive>().leads();
+        let has_stepped_down = after.id == node && !after.state_as::<Passive>().is_primary();
         if has_stepped_down { Some(about_write("why-not.then-steps-down", node, write)) } else { None }
     };
-    Obstacle::Race { contact: node, goal: Box::new(goal), loss: Box::new(loss) }
+    Obstacle::LosableTrialRun { contact: node, goal: Box::new(goal), loss: Box::new(loss) }
 }

@@ -23,7 +23,7 @@ pub(crate) use proposer::{NOTHING_REPORTED, counted_ballot, next_ballot};
 
 /// Whether a bug is enabled, or one that has since been fixed has left reports that [`step`] must clear.
 pub(super) fn are_active(node: &Paxos, world: &World) -> bool {
-    world.broken != BugSet::default() || !node.reports.is_empty()
+    world.injected_bugs != BugSet::default() || !node.reports.is_empty()
 }
 
 /// Handles one input with the enabled bugs.
@@ -47,7 +47,7 @@ pub(super) fn forget(disk: &mut Disk, out: &mut Out) {
 
     let Some((ballot, value)) = &mut disk.accepted else { return };
     if let Some(reason) = raise_accepted_ballot(ballot, disk.promised, out) {
-        reason.had("value", &*value, &ACCEPTED).looked_at(&PROMISED);
+        reason.with_old_value("value", &*value, &ACCEPTED).reading_old(&PROMISED);
     }
 }
 
@@ -59,12 +59,12 @@ pub(crate) fn raise_accepted_ballot<'a, P: Protocol>(
     out: &'a mut Effects<P>,
 ) -> Option<&'a mut Reason> {
     let promised = promised?;
-    if promised <= *ballot || !out.world.breaks(&rules::PROMISE_AS_ACCEPTED) {
+    if promised <= *ballot || !out.world.has_bug(&rules::PROMISE_AS_ACCEPTED) {
         return None;
     }
 
     let old_ballot = std::mem::replace(ballot, promised);
-    let reason = out.because(&rules::RESTART).broken(&rules::PROMISE_AS_ACCEPTED);
+    let reason = out.because(&rules::RESTART).violated_by(&rules::PROMISE_AS_ACCEPTED);
     Some(reason.with("ballot", old_ballot).with("promised", promised))
 }
 
@@ -72,16 +72,16 @@ pub(crate) fn raise_accepted_ballot<'a, P: Protocol>(
 fn lose_state(disk: &mut Disk, out: &mut Out) {
     let has_promised = disk.promised.is_some();
     let has_accepted = disk.accepted.is_some();
-    let bug = if out.world.breaks(&rules::FORGET_ALL) && (has_promised || has_accepted) {
+    let bug = if out.world.has_bug(&rules::FORGET_ALL) && (has_promised || has_accepted) {
         &rules::FORGET_ALL
-    } else if out.world.breaks(&rules::FORGET_PROMISE) && has_promised {
+    } else if out.world.has_bug(&rules::FORGET_PROMISE) && has_promised {
         &rules::FORGET_PROMISE
     } else {
         return;
     };
 
-    let reason = out.because(&rules::RESTART).had("promised", disk.promised, &PROMISED);
-    reason.had("accepted", format_proposal(disk.accepted.as_ref()), &ACCEPTED).broken(bug);
+    let reason = out.because(&rules::RESTART).with_old_value("promised", disk.promised, &PROMISED);
+    reason.with_old_value("accepted", format_proposal(disk.accepted.as_ref()), &ACCEPTED).violated_by(bug);
 
     disk.promised = None;
     if *bug == rules::FORGET_ALL {
@@ -98,13 +98,13 @@ pub(crate) fn half_is_enough<P: Protocol>(voters: NodeSet, out: &mut Effects<P>)
         return false;
     }
 
-    let reason = out.reason();
+    let reason = out.last_reason();
     reason.with("voters", voters).with("nodes", world.config.acceptors().len());
     reason.with("rule", reason.rule.name);
     if reason.rule.name == rules::ACCEPTED_MISSING.name {
-        reason.broken_with_text(&rules::QUORUM_HALF, "decides");
+        reason.violated_by_with_text(&rules::QUORUM_HALF, "decides");
     } else {
-        reason.broken(&rules::QUORUM_HALF);
+        reason.violated_by(&rules::QUORUM_HALF);
     }
     true
 }
@@ -112,5 +112,5 @@ pub(crate) fn half_is_enough<P: Protocol>(voters: NodeSet, out: &mut Effects<P>)
 /// The number of nodes that count as a quorum, which `quorum-half` lowers.
 fn quorum(world: &World) -> usize {
     let half = world.config.acceptors().len() / 2;
-    if world.breaks(&rules::QUORUM_HALF) { half.max(1) } else { world.config.quorum() }
+    if world.has_bug(&rules::QUORUM_HALF) { half.max(1) } else { world.config.quorum() }
 }

@@ -19,14 +19,14 @@ pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
     // A Paxos response has only one form, so nothing is rewritten, and there is no faster way to read it.
     standardize: |_, _| {},
     includes_request_number: false,
-    read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
-    read_standard: |_, _, _, _| None,
+    read_answer: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
+    read_standard_answer: |_, _, _, _| None,
 };
 
 /// The state of a node as a program receives it.
 fn state_in_request(paxos: &Paxos) -> Datum {
     let accepted = paxos.accepted();
-    let reported = paxos.reported();
+    let highest_reported = paxos.highest_reported();
     Datum::Record(vec![
         ("promised", paxos.disk.promised.into()),
         ("accepted_ballot", accepted.map(|(ballot, _)| *ballot).into()),
@@ -35,8 +35,8 @@ fn state_in_request(paxos: &Paxos) -> Datum {
         ("highest_round", paxos.highest_seen().into()),
         ("proposer", paxos.proposer.as_ref().into()),
         ("promises", paxos.promises.into()),
-        ("reported_ballot", reported.map(|(ballot, _)| *ballot).into()),
-        ("reported_value", reported.map(|(_, value)| value).into()),
+        ("reported_ballot", highest_reported.map(|(ballot, _)| *ballot).into()),
+        ("reported_value", highest_reported.map(|(_, value)| value).into()),
         ("acceptances", paxos.acceptances().into()),
     ])
 }
@@ -60,8 +60,8 @@ impl Paxos {
     }
 
     /// The highest-numbered proposal in their promises.
-    pub(crate) fn reported(&self) -> Option<&Proposal> {
-        self.reported.as_ref()
+    pub(crate) fn highest_reported(&self) -> Option<&Proposal> {
+        self.highest_reported.as_ref()
     }
 
     /// Whether its newest proposal has this ballot.
@@ -143,13 +143,13 @@ fn read_proposer(state: &AnswerFields<'_>) -> Result<Option<Proposer>, Diagnosti
     let phases = [Phase::Prepare, Phase::Propose, Phase::Done];
     let phase = phases.into_iter().find(|phase| Some(phase.name()) == phase_name.as_deref());
     let ballot = fields.ballot("ballot")?;
-    let wish = fields.text("wish")?;
-    let (Some(phase), Some(ballot), Some(wish)) = (phase, ballot, wish) else {
-        return Err(state.wrong("proposer"));
+    let client_value = fields.text("wish")?;
+    let (Some(phase), Some(ballot), Some(client_value)) = (phase, ballot, client_value) else {
+        return Err(state.invalid_field("proposer"));
     };
 
-    let value = fields.text("value")?.unwrap_or_else(|| wish.clone());
-    Ok(Some(Proposer { phase, ballot, wish: wish.into(), value: value.into() }))
+    let value = fields.text("value")?.unwrap_or_else(|| client_value.clone());
+    Ok(Some(Proposer { phase, ballot, client_value: client_value.into(), value: value.into() }))
 }
 
 impl ExternalStep {
@@ -204,16 +204,16 @@ fn parse_message(fields: &AnswerFields<'_>) -> Result<(NodeId, Message), Diagnos
 }
 
 fn required_ballot(fields: &AnswerFields<'_>, name: &'static str) -> Result<Ballot, Diagnostic> {
-    fields.ballot(name)?.ok_or_else(|| fields.wrong(name))
+    fields.ballot(name)?.ok_or_else(|| fields.invalid_field(name))
 }
 
 fn required_value(fields: &AnswerFields<'_>) -> Result<Command, Diagnostic> {
-    fields.text("value")?.map(Command::from).ok_or_else(|| fields.wrong("value"))
+    fields.text("value")?.map(Command::from).ok_or_else(|| fields.invalid_field("value"))
 }
 
 impl RecordedRun<Paxos> for ExternalStep {
     /// Gives `node`, which has taken the built-in step, the program's state and effects, and explains a mismatch.
-    fn correct(
+    fn adopt_recorded_state(
         &self,
         (_, received): (u64, Option<&Message>),
         before: &Paxos,
@@ -236,7 +236,7 @@ impl RecordedRun<Paxos> for ExternalStep {
 
         self.replace_effects(before, node, out);
         if let Some(mismatch) = mismatch {
-            external::blame(mismatch, out);
+            external::put_mismatch_first(mismatch, out);
         }
     }
 }
@@ -257,7 +257,7 @@ impl ExternalStep {
         node.decided = self.decided.as_deref().map(Into::into);
         node.proposer = self.proposer.clone();
         node.promises = self.promises;
-        node.reported = self.reported.clone();
+        node.highest_reported = self.reported.clone();
 
         // A program counts acceptances only for its current proposal.
         node.tally.clear();
@@ -271,12 +271,12 @@ impl ExternalStep {
     /// Keeps only the reasons of the built-in step. The disk and the messages come from the program, and the timer and
     /// the reply to the client follow from its state.
     fn replace_effects(&self, before: &Paxos, node: &Paxos, out: &mut Out) {
-        out.all.retain(|effect| matches!(effect, Effect::Because(_)));
+        out.list.retain(|effect| matches!(effect, Effect::Because(_)));
 
         // A request is accepted if the program starts a ballot for it.
         let has_new_ballot = node.active_ballot().is_some_and(|ballot| !before.is_current_ballot(ballot));
         if self.request.is_some() && has_new_ballot {
-            out.take(Ticket::default());
+            out.accept_request(Ticket::default());
         }
 
         if node.active_ballot().is_none() {
@@ -291,7 +291,10 @@ impl ExternalStep {
             && node.proposer.is_some()
             && let Some(value) = node.decided.clone()
         {
-            out.reply(Ticket::default(), CommandResult { command: value, place: None, held: Datum::Nothing });
+            out.reply(
+                Ticket::default(),
+                CommandResult { command: value, index: None, value: Datum::Nothing },
+            );
         }
 
         out.persist(self.disk.as_ref().unwrap_or(&node.disk));

@@ -17,13 +17,13 @@ impl Paxos {
                 .with("round", round)
                 .with("used", used));
         }
-        self.given_round = Some(round);
+        self.forced_round = Some(round);
         Ok(())
     }
 
     /// Returns the ballot with the given round, if there is one, and marks that round as used.
     pub(super) fn take_given_ballot(&mut self, out: &mut Out) -> Option<Ballot> {
-        let ballot = Ballot { round: self.given_round.take()?, proposer: self.id };
+        let ballot = Ballot { round: self.forced_round.take()?, proposer: self.id };
         out.because(&rules::GIVEN_BALLOT).with("ballot", ballot);
         self.disk.highest_round = ballot.round;
         Some(ballot)

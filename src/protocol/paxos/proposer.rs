@@ -35,7 +35,7 @@ pub struct Proposer {
     /// The current ballot.
     pub ballot: Ballot,
     /// The value that the client requested.
-    pub wish: Command,
+    pub client_value: Command,
     /// Its client's value, until a quorum of promises fixes another one.
     pub value: Command,
 }
@@ -85,7 +85,7 @@ impl Paxos {
 
         // 3. Propose the value of the highest-numbered proposal reported. Only if there is none may the proposer use
         //    its client's value (P2c).
-        self.explain_choice(ballot, out);
+        self.explain_value_choice(ballot, out);
         self.send_propose(ballot, self.reported_value(), out);
     }
 
@@ -93,7 +93,7 @@ impl Paxos {
     pub(super) fn admit_request(&self, value: &Command, out: &mut Out) -> bool {
         let is_idle = self.decided.is_none() && self.proposer.is_none();
         if is_idle {
-            out.take(Ticket::default());
+            out.accept_request(Ticket::default());
         } else {
             self.explain_rejected_request(value.clone(), out);
         }
@@ -106,7 +106,7 @@ impl Paxos {
 
     /// The client's value, if this node is proposing.
     pub(super) fn client_value(&self) -> Option<Command> {
-        self.proposer.as_ref().map(|proposer| proposer.wish.clone())
+        self.proposer.as_ref().map(|proposer| proposer.client_value.clone())
     }
 
     /// Begins phase 1.
@@ -125,8 +125,8 @@ impl Paxos {
     ) {
         out.persist(&self.disk);
         self.promises = NodeSet::default();
-        self.reported = None;
-        self.proposer = Some(Proposer { phase, ballot, value: client_value.clone(), wish: client_value });
+        self.highest_reported = None;
+        self.proposer = Some(Proposer { phase, ballot, value: client_value.clone(), client_value });
         out.arm(&RETRY);
     }
 
@@ -150,22 +150,22 @@ impl Paxos {
             return false;
         }
 
-        if ballot_of(accepted.as_ref()) > ballot_of(self.reported.as_ref()) {
-            self.reported = accepted;
+        if ballot_of(accepted.as_ref()) > ballot_of(self.highest_reported.as_ref()) {
+            self.highest_reported = accepted;
         }
         true
     }
 
     /// The value of the highest-numbered proposal that the promises reported.
     pub(super) fn reported_value(&self) -> Option<Command> {
-        self.reported.as_ref().map(|(_, value)| value.clone())
+        self.highest_reported.as_ref().map(|(_, value)| value.clone())
     }
 
     /// Proposes the adopted value, or the client's if there is none, to all acceptors, whether they promised or not.
     pub(super) fn send_propose(&mut self, ballot: Ballot, adopted: Option<Command>, out: &mut Out) {
         let Some(proposer) = &mut self.proposer else { unreachable!("promises were counted for a proposer") };
         proposer.phase = Phase::Propose;
-        proposer.value = adopted.unwrap_or_else(|| proposer.wish.clone());
+        proposer.value = adopted.unwrap_or_else(|| proposer.client_value.clone());
         out.send_each(out.world.config.acceptors().iter(), &Message::Propose(ballot, proposer.value.clone()));
     }
 }

@@ -1,13 +1,13 @@
 //! Separate proposers and acceptors, as textbooks draw them.
 //!
-//! With [`ACCEPTORS`], the first nodes only accept and the others only propose. The handlers are the same: an acceptor
+//! With [`ACCEPTOR_COUNT`], the first nodes only accept and the others only propose. The handlers are the same: an acceptor
 //! gets no requests from clients, and a proposer gets no Prepare, Propose or Decide.
 
 use super::Paxos;
-use crate::model::config::ACCEPTORS;
-use crate::model::text::number;
+use crate::model::config::ACCEPTOR_COUNT;
+use crate::model::text::parse_number;
 use crate::model::{Config, Diagnostic, MAX_NODES, NodeFacts, NodeId};
-use crate::protocol::{Given, plant};
+use crate::protocol::{GivenFields, plant};
 
 /// The number of proposers in the usual exercise.
 const USUAL_PROPOSERS: u8 = 2;
@@ -34,7 +34,7 @@ impl Role {
 
     /// The role of a node of single-decree Paxos.
     pub(crate) fn of(node: &NodeFacts) -> Role {
-        node.of::<Paxos>().role
+        node.state_as::<Paxos>().role
     }
 
     /// The catalog key for a node that neither proposes nor knows the decision.
@@ -48,13 +48,13 @@ impl Role {
 }
 
 /// The size of a cluster with these acceptors and the usual proposers, as far as they fit.
-pub(crate) fn usual_size(acceptors: u8) -> u8 {
+pub(crate) fn default_cluster_size(acceptors: u8) -> u8 {
     acceptors.saturating_add(USUAL_PROPOSERS).min(MAX_NODES)
 }
 
 /// Checks that a cluster with separate roles has a proposer, and that its initial state fits the roles. Returns that
 /// state, with each plain number as a ballot of the first proposer.
-pub(crate) fn initial_state(config: &Config, given: &Given) -> Result<Given, Diagnostic> {
+pub(crate) fn checked_initial_state(config: &Config, given: &GivenFields) -> Result<GivenFields, Diagnostic> {
     let proposers = config.proposers();
     let Some(first_proposer) = proposers.iter().next() else { return Err(no_proposer(config)) };
 
@@ -65,18 +65,21 @@ pub(crate) fn initial_state(config: &Config, given: &Given) -> Result<Given, Dia
                 continue;
             }
             if proposers.contains(*node) {
-                let error = Diagnostic::plain("given.not-acceptor").with("node", *node);
-                return Err(error.with("names", config.acceptors()).at(*column));
+                let error = Diagnostic::from_key("given.not-acceptor").with("node", *node);
+                return Err(error.with("names", config.acceptors()).at_column(*column));
             }
 
             let (ballot, rest) = value.split_at(value.find(':').unwrap_or(value.len()));
-            if number(ballot).is_some() {
+            if parse_number(ballot).is_some() {
                 *value = format!("{ballot}.{first_proposer}{rest}");
-            } else if let Some(parsed) = plant::ballot(ballot)
+            } else if let Some(parsed) = plant::parse_ballot(ballot)
                 && !proposers.contains(parsed.proposer)
             {
-                let error = Diagnostic::word("given.not-proposer", ballot).with("node", parsed.proposer);
-                return Err(error.with("right", format!("{}.{first_proposer}", parsed.round)).at(*column));
+                let error =
+                    Diagnostic::about_word("given.not-proposer", ballot).with("node", parsed.proposer);
+                return Err(error
+                    .with("right", format!("{}.{first_proposer}", parsed.round))
+                    .at_column(*column));
             }
         }
     }
@@ -84,11 +87,11 @@ pub(crate) fn initial_state(config: &Config, given: &Given) -> Result<Given, Dia
 }
 
 fn no_proposer(config: &Config) -> Diagnostic {
-    let count = config.number(&ACCEPTORS).unwrap_or_default();
+    let count = config.option_number(&ACCEPTOR_COUNT).unwrap_or_default();
     let error = if count < u64::from(MAX_NODES) {
-        Diagnostic::plain("error.no-proposer").with("size", u64::from(usual_size(count as u8)))
+        Diagnostic::from_key("error.no-proposer").with("size", u64::from(default_cluster_size(count as u8)))
     } else {
-        Diagnostic::plain("error.many-acceptors").with("most", u64::from(MAX_NODES - 1))
+        Diagnostic::from_key("error.many-acceptors").with("most", u64::from(MAX_NODES - 1))
     };
     error.with("count", count)
 }

@@ -77,13 +77,13 @@ impl Raft {
         if let Some(read) = self.take_logged_read(index) {
             return self.answer_logged_read(read, out);
         }
-        if self.is_unanswered_change(index) {
+        if self.is_change_without_reply(index) {
             return;
         }
 
         let value = self.execute_in_store(index, &entry, &command, out);
         if self.role == Role::Leader && entry.term == self.term() {
-            let result = CommandResult { command, place: Some(index), held: value };
+            let result = CommandResult { command, index: Some(index), value };
             out.reply(Ticket { epoch: entry.term, index }, result);
         }
     }
@@ -92,8 +92,8 @@ impl Raft {
     fn execute_in_store(&mut self, index: u64, entry: &Entry, command: &Command, out: &mut Out) -> Datum {
         // The store does not affect the algorithm, so it is skipped in steps whose results nobody reads, as when a trace
         // is replayed without explanations.
-        let needs_result = out.explains;
-        let has_store = !self.extensions.witness;
+        let needs_result = out.records_explanations;
+        let has_store = !self.extensions.is_witness;
         if !needs_result || !has_store || membership::is_configuration(command, &out.world) {
             return Datum::Nothing;
         }

@@ -43,7 +43,7 @@ impl Raft {
     pub(super) fn start_election(&mut self, is_transfer: bool, out: &mut Out) {
         // Discard what is left of the previous role.
         self.become_follower(out);
-        self.leave_leader(&out.world);
+        self.end_contact_for_election(&out.world);
         self.role = Role::Candidate;
         self.leader = None;
 
@@ -60,8 +60,8 @@ impl Raft {
         self.explain_campaign(is_transfer, out);
 
         // 4. Ask every peer for its vote.
-        let request = RequestVote { called: is_transfer, ..self.vote_request(self.term()) };
-        out.send_each(self.voters(), &Message::Vote(request));
+        let request = RequestVote { is_transfer, ..self.vote_request(self.term()) };
+        out.send_each(self.other_voters(), &Message::RequestVote(request));
 
         // In a cluster of one, its own vote is a majority.
         self.become_leader_if_elected(out);
@@ -70,7 +70,12 @@ impl Raft {
     /// The arguments of RequestVote for an election in `term`.
     pub(crate) fn vote_request(&self, term: u64) -> RequestVote {
         let log = &self.disk.log;
-        RequestVote { term, last_log_index: log.last_index(), last_log_term: log.last_term(), called: false }
+        RequestVote {
+            term,
+            last_log_index: log.last_index(),
+            last_log_term: log.last_term(),
+            is_transfer: false,
+        }
     }
 
     /// RequestVote RPC, receiver implementation.
@@ -85,7 +90,7 @@ impl Raft {
             return self.deny_vote(from, request, &rules::ONE_VOTE, out);
         }
         // ... and this log must not be more up-to-date than the candidate's (§5.4.1).
-        if self.is_ahead_of(request) {
+        if self.has_newer_log_than(request) {
             return self.deny_vote(from, request, &rules::UP_TO_DATE, out);
         }
         let rule = if self.disk.voted_for.is_some() { &rules::VOTE_AGAIN } else { &rules::GRANT_VOTE };
@@ -101,7 +106,7 @@ impl Raft {
 
     /// Whether its log is more up-to-date than a candidate's: its last term is later, or the same and its log is longer
     /// (§5.4.1).
-    pub(crate) fn is_ahead_of(&self, request: &RequestVote) -> bool {
+    pub(crate) fn has_newer_log_than(&self, request: &RequestVote) -> bool {
         let log = &self.disk.log;
         (log.last_term(), log.last_index()) > (request.last_log_term, request.last_log_index)
     }
@@ -131,21 +136,21 @@ impl Raft {
     pub(super) fn count_vote(&mut self, from: NodeId, granted: bool, out: &mut Out) {
         let votes = self.votes_granted;
         if self.role != Role::Candidate {
-            self.explain_role(&rules::NOT_CANDIDATE, out);
+            self.explain_reply_for_old_role(&rules::NOT_CANDIDATE, out);
         } else if !granted {
             self.explain_denied_vote(out);
         } else if self.votes_granted.insert(from) {
             self.become_leader_if_elected(out);
         } else {
-            self.explain_term(&rules::SAME_VOTE, out).has("votes", votes, VOTES.nodes(votes));
+            self.explain_with_term(&rules::SAME_VOTE, out).with_new_value("votes", votes, VOTES.nodes(votes));
         }
     }
 
     /// Rules for Servers, Candidates: a majority of the votes wins the election (§5.2).
     fn become_leader_if_elected(&mut self, out: &mut Out) {
-        let votes = self.votes_granted.among(self.extensions.members.voters);
+        let votes = self.votes_granted.intersection(self.extensions.members.voters);
         let elected = self.has_majority(votes, &out.world);
-        self.explain_votes(elected, votes, out);
+        self.explain_vote_count(elected, votes, out);
         if elected {
             self.become_leader(out);
         }

@@ -5,7 +5,7 @@
 //! The basic handlers call the methods in this file at fixed points. A method named `intercepts_…` lets an extension
 //! handle an input, and returns true if one has, so that the basic handler must stop.
 
-use super::message::ServedRequests;
+use super::message::ExecutedRequests;
 use super::{Out, PREVOTE, Raft, Role};
 use crate::model::{Command, NodeId, NodeSet, PerNode};
 
@@ -31,24 +31,24 @@ pub(crate) struct Extensions {
     /// Whether it has heard from the leader of its term since its election timer last fired. Only for PreVote.
     pub(crate) heard_from_leader: bool,
     /// The nodes that have answered a message sent since its quorum timer started.
-    pub(crate) answered: NodeSet,
+    pub(crate) recently_answered: NodeSet,
     /// The rounds of AppendEntries that this leader has sent.
-    pub(crate) rounds: Rounds,
+    pub(crate) rounds: HeartbeatRounds,
     /// Whether a leader may hold a lease that this node must respect.
     pub(crate) lease_active: bool,
     /// The requests that the state machine has executed. Only with `serials=on`.
-    pub(crate) served: ServedRequests,
+    pub(crate) executed_requests: ExecutedRequests,
     /// The configuration in use, and the requested changes.
     pub(crate) members: membership::Members,
     /// The leadership transfer that this leader has started, if any.
     pub(crate) transfer: transfer::Transfer,
     /// Whether it votes and stores entries, but applies no commands.
-    pub(crate) witness: bool,
+    pub(crate) is_witness: bool,
 }
 
 /// The numbered rounds of AppendEntries that ReadIndex, leases and CheckQuorum count. All stay 0 until one needs them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) struct Rounds {
+pub(crate) struct HeartbeatRounds {
     /// The number of the newest round, which every AppendEntries carries.
     pub(crate) last: u64,
     /// For each node, the last round that it has answered.
@@ -60,7 +60,7 @@ pub(crate) struct Rounds {
     /// The first round since the quorum timer started.
     quorum_check_start: u64,
     /// The reads that are waiting for a round or for a commit.
-    pub(crate) pending: Vec<read_index::PendingRead>,
+    pub(crate) pending_reads: Vec<read_index::PendingRead>,
 }
 
 impl Raft {
@@ -75,10 +75,10 @@ impl Raft {
         if self.role == Role::Leader {
             self.abort_transfer(out);
         } else if let Some(appointed) = appointed {
-            self.appoint(appointed, out);
+            self.appoint_leader(appointed, out);
         } else if !self.can_campaign() {
             self.on_nonvoter_timeout(out);
-        } else if out.world.config.is(&PREVOTE, "on") {
+        } else if out.world.config.option_is(&PREVOTE, "on") {
             self.start_prevote(out);
         } else {
             return false;

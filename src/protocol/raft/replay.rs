@@ -6,7 +6,7 @@
 //! So every few hundred entries, a node keeps a *checkpoint* of its store. When it applies the same entries again, it
 //! skips to the newest checkpoint that its log passes through.
 
-use super::message::ServedRequests;
+use super::message::ExecutedRequests;
 use super::{Raft, Role};
 use crate::model::{Log, Store};
 use std::sync::Arc;
@@ -19,7 +19,7 @@ const CHECKPOINT_INTERVAL: u64 = 256;
 struct Checkpoint {
     applied: Log,
     store: Store,
-    served: ServedRequests,
+    served: ExecutedRequests,
 }
 
 /// What a replay keeps about a node across restarts.
@@ -42,7 +42,7 @@ impl Raft {
             let checkpoint = Checkpoint {
                 applied: self.applied.clone(),
                 store: self.store.clone(),
-                served: self.extensions.served.clone(),
+                served: self.extensions.executed_requests.clone(),
             };
             self.log_cache.checkpoints = [Some(Arc::new(checkpoint)), newest.clone()];
         }
@@ -58,7 +58,7 @@ impl Raft {
         if let Some(checkpoint) = usable {
             self.applied = checkpoint.applied.clone();
             self.store = checkpoint.store.clone();
-            self.extensions.served = checkpoint.served.clone();
+            self.extensions.executed_requests = checkpoint.served.clone();
         }
     }
 
@@ -70,8 +70,8 @@ impl Raft {
             return false;
         }
 
-        let continues_applied = cached.common(&self.applied) == last_applied;
-        let is_prefix_of_log = cached.common(&self.disk.log) == cached.last_index();
+        let continues_applied = cached.common_prefix_len(&self.applied) == last_applied;
+        let is_prefix_of_log = cached.common_prefix_len(&self.disk.log) == cached.last_index();
         // A leader must respond to the client of each entry of its own term.
         let owes_replies = self.role == Role::Leader && cached.last_term() == self.disk.current_term;
         continues_applied && is_prefix_of_log && !owes_replies

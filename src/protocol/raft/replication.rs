@@ -3,7 +3,7 @@
 use super::extensions::client_sessions;
 use super::fields::{LOG, ROLE, TERM};
 use super::message::{AppendEntries, AppendEntriesReply, Message};
-use super::{BATCH, HEARTBEAT, Out, Raft, Role, rules};
+use super::{BATCH_SIZE, HEARTBEAT, Out, Raft, Role, rules};
 use crate::model::{Command, Entry, NodeId, Ticket};
 
 impl Raft {
@@ -18,17 +18,22 @@ impl Raft {
         }
         let serial = client_sessions::serial(number, &out.world);
         let ticket = self.append_to_log(Some(command.clone()), serial, out);
-        let reason = out.because(&rules::APPEND_REQUEST).looks_at(&ROLE).with("command", command);
+        let reason = out.because(&rules::APPEND_REQUEST).reading_new(&ROLE).with("command", command);
         reason.with("index", ticket.index).with("term", ticket.epoch);
-        out.take(ticket);
+        out.accept_request(ticket);
         self.broadcast_entries(out);
         self.advance_commit(out);
     }
 
     /// Appends and persists an entry of the current term. The ticket holds its term and index.
-    pub(crate) fn append_to_log(&mut self, command: Option<Command>, serial: u64, out: &mut Out) -> Ticket {
+    pub(crate) fn append_to_log(
+        &mut self,
+        command: Option<Command>,
+        request_number: u64,
+        out: &mut Out,
+    ) -> Ticket {
         let term = self.term();
-        self.disk.log.push(Entry { term, command, serial });
+        self.disk.log.push(Entry { term, command, request_number });
         out.persist(&self.disk);
         Ticket { epoch: term, index: self.last_index() }
     }
@@ -36,7 +41,7 @@ impl Raft {
     /// Rules for Servers, Leaders: heartbeats keep the followers of an idle leader from starting an election (§5.2).
     pub(crate) fn heartbeat(&mut self, out: &mut Out) {
         out.arm(&HEARTBEAT);
-        self.explain_term(&rules::HEARTBEAT, out);
+        self.explain_with_term(&rules::HEARTBEAT, out);
         self.broadcast_entries(out);
     }
 
@@ -49,7 +54,7 @@ impl Raft {
 
     /// Sends the entries from nextIndex on, up to the batch size.
     pub(crate) fn send_entries(&mut self, peer: NodeId, out: &mut Out) {
-        self.send_append(peer, out.world.config.number(&BATCH).unwrap_or(u64::MAX), out);
+        self.send_append(peer, out.world.config.option_number(&BATCH_SIZE).unwrap_or(u64::MAX), out);
     }
 
     /// Sends AppendEntries with at most `max_entries` entries, starting at nextIndex.
@@ -69,7 +74,7 @@ impl Raft {
             round: self.extensions.rounds.last,
         };
         self.sent_index.set(peer, self.sent_index.get(peer).max(last));
-        out.send(peer, Message::Append(request));
+        out.send(peer, Message::AppendEntries(request));
     }
 
     /// AppendEntries RPC, receiver implementation.
@@ -111,11 +116,11 @@ impl Raft {
     /// is itself the leader, which Election Safety rules out.
     pub(super) fn accept_leader(&mut self, from: NodeId, out: &mut Out) -> bool {
         if self.role == Role::Leader {
-            self.explain_term(&rules::RIVAL_LEADER, out);
+            self.explain_with_term(&rules::RIVAL_LEADER, out);
             return false;
         }
         if self.role == Role::Candidate {
-            out.because(&rules::CANDIDATE_YIELDS).looked_at(&ROLE).with("term", self.term());
+            out.because(&rules::CANDIDATE_YIELDS).reading_old(&ROLE).with("term", self.term());
             self.become_follower(out);
         }
         self.record_leader_contact(from, out);
@@ -134,10 +139,10 @@ impl Raft {
 
     /// Two entries conflict if they have the same index but different terms. Step 4 persists the result.
     pub(super) fn truncate_conflicting_entries(&mut self, request: &AppendEntries, out: &mut Out) {
-        if let Some(index) = request.entries.conflict(&self.disk.log) {
+        if let Some(index) = request.entries.first_conflict(&self.disk.log) {
             self.explain_conflict(request, index, out);
             self.disk.log.truncate(index - 1);
-            self.explain_deleted(index, out);
+            self.explain_deleted_committed(index, out);
         }
     }
 
@@ -148,7 +153,7 @@ impl Raft {
             request.entries.append_to(&mut self.disk.log);
             out.persist(&self.disk);
         }
-        self.explain_written(request, common, out);
+        self.explain_appended(request, common, out);
     }
 
     /// Replies to AppendEntries or InstallSnapshot with the index up to which the logs match; `None` rejects it.
@@ -186,11 +191,11 @@ impl Raft {
             return true;
         }
         if self.role != Role::Leader {
-            self.explain_role(&rules::NOT_LEADING, out);
+            self.explain_reply_for_old_role(&rules::NOT_LEADING, out);
             return true;
         }
         if reply.answers_stale_request() {
-            out.because(&rules::STALE_REFUSAL).looks_at(&ROLE).has("term", self.term(), &TERM);
+            out.because(&rules::STALE_REFUSAL).reading_new(&ROLE).with_new_value("term", self.term(), &TERM);
             return true;
         }
         self.is_from_removed_peer(from, out)
@@ -201,7 +206,7 @@ impl Raft {
         let known = self.match_index.get(from);
         self.match_index.set(from, known.max(matched));
         self.next_index.set(from, self.next_index.get(from).max(matched + 1));
-        self.explain_match(from, known, matched, out);
+        self.explain_match_index(from, known, matched, out);
     }
 
     /// Sends the entries that the follower lacks, unless they have been sent already.
@@ -209,8 +214,8 @@ impl Raft {
         let sent = self.sent_index.get(from).max(matched);
         let last = self.last_index();
         if sent < last {
-            let reason = out.because(&rules::SEND_THE_REST).looks_at(&ROLE).with("sent", sent);
-            reason.has("last", last, LOG.index(last));
+            let reason = out.because(&rules::SEND_THE_REST).reading_new(&ROLE).with("sent", sent);
+            reason.with_new_value("last", last, LOG.index(last));
             self.send_entries(from, out);
         }
     }
@@ -220,7 +225,7 @@ impl Raft {
         let next = self.next_index.get(from);
         self.next_index.set(from, next.saturating_sub(1).max(1));
         self.sent_index.set(from, 0);
-        self.explain_back_up(from, next, out);
+        self.explain_lowered_next_index(from, next, out);
         self.send_entries(from, out);
     }
 }

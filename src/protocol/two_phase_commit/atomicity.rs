@@ -4,19 +4,20 @@
 //! committed counts as having aborted it. Nor may a participant abort or vote No on what the coordinator has committed,
 //! even if the coordinator has forgotten that. Only the participants named in a transaction are checked.
 //!
-//! A [`Change`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`Witness`] holds the named values that the text of a violation quotes, so a check returns
+//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
+//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check returns
 //! `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
 //! contradicts.
 
-use super::{Server, TransactionState, coordinator, fields::TRANSACTIONS};
+use super::{TransactionState, TwoPhaseCommit, coordinator, fields::TRANSACTIONS};
 use crate::model::{
-    Change, Datum, Digest, Guarantee, NodeFacts, NodeId, NodeSet, Record, SafetyHistory, SharedMap, Witness,
+    Datum, Guarantee, NodeChange, NodeFacts, NodeId, NodeSet, RenamingHasher, SafetyHistory, SafetyRecord,
+    SharedMap, ViolationValues,
 };
 
 /// The atomicity check.
 pub static GUARANTEE: Guarantee = Guarantee::new("atomicity", "Gray 1978", check_atomicity)
-    .against(|violation| violation.wrote("other", TRANSACTIONS.whole()));
+    .contradicted_events(|violation| violation.last_write_of("other", TRANSACTIONS.whole()));
 
 /// For each transaction, its participants, and those that have ever committed it.
 #[derive(Clone, Debug, Default)]
@@ -52,56 +53,56 @@ impl Outcomes {
     }
 }
 
-impl Record for Outcomes {
-    fn digest(&self, hasher: &mut Digest) {
+impl SafetyRecord for Outcomes {
+    fn digest(&self, hasher: &mut RenamingHasher) {
         self.0.hash_into(hasher, |outcome| Some(*outcome));
     }
 }
 
-impl Server {
+impl TwoPhaseCommit {
     /// The balance of a participant's account.
     pub(crate) fn balance(&self) -> i64 {
         self.disk.balance
     }
 
     /// The newest transaction that this node has committed, if a `later` state of the node has no such record.
-    pub(crate) fn commit_missing_in(&self, later: &Server) -> Option<u64> {
+    pub(crate) fn commit_missing_in(&self, later: &TwoPhaseCommit) -> Option<u64> {
         let mut changed = later.disk.differences(&self.disk).into_iter();
         changed.rfind(|number| self.disk.has_committed(*number) && !later.disk.has_committed(*number))
     }
 
     /// Its record of a transaction.
     pub(crate) fn state_of(&self, number: u64) -> Option<TransactionState> {
-        self.disk.fates.get(&number).copied()
+        self.disk.transactions.get(&number).copied()
     }
 }
 
 /// Adds to the history the transactions that a step has opened or committed.
-pub(super) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
-    let (before, after) = change.of::<Server>();
+pub(super) fn record(history: &mut SafetyHistory, change: &NodeChange<'_>) {
+    let (before, after) = change.states_as::<TwoPhaseCommit>();
     for (number, transaction) in &after.open {
         if !before.open.contains_key(number) {
             // A coordinator that has lost its disk uses the numbers again, for new transactions.
-            let outcome = history.edit::<Outcomes>().entry(*number);
+            let outcome = history.record_mut::<Outcomes>().entry(*number);
             outcome.participants = transaction.participants;
             outcome.is_decided = false;
         }
     }
     for number in before.open.keys().filter(|number| after.disk.has_committed(**number)) {
-        history.edit::<Outcomes>().entry(*number).is_decided = true;
+        history.record_mut::<Outcomes>().entry(*number).is_decided = true;
     }
 
-    if let Some(number) = before.prepared()
+    if let Some(number) = before.transaction_in_doubt()
         && after.state_of(number) == Some(TransactionState::Commit)
     {
-        history.edit::<Outcomes>().entry(number).committed_by.insert(change.after.id);
+        history.record_mut::<Outcomes>().entry(number).committed_by.insert(change.after.id);
     }
 }
 
 /// Looks for a transaction that one node has committed and a participant can no longer commit. Only the transactions
 /// that the step has changed are checked.
-fn check_atomicity(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
-    let (before, after) = change.of::<Server>();
+fn check_atomicity(change: &NodeChange<'_>, history: &SafetyHistory) -> Option<ViolationValues> {
+    let (before, after) = change.states_as::<TwoPhaseCommit>();
     let changed = after.disk.differences(&before.disk);
     if changed.is_empty() {
         return None;
@@ -110,13 +111,13 @@ fn check_atomicity(change: &Change<'_>, history: &SafetyHistory) -> Option<Witne
     let mut nodes = (change.others)();
     nodes.push(change.after.clone());
     for number in changed {
-        let Some(outcome) = history.of::<Outcomes>().get(number) else { continue };
+        let Some(outcome) = history.record::<Outcomes>().get(number) else { continue };
         if let Some((committer, other)) = disagreement(outcome, number, &nodes) {
             return Some(vec![
                 ("node", committer.into()),
                 ("other", other.into()),
                 ("transaction", number.into()),
-                ("state", Datum::Word(inability(other, number, &nodes))),
+                ("state", Datum::Keyword(inability(other, number, &nodes))),
             ]);
         }
     }
@@ -141,7 +142,9 @@ fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(
     // A participant without a record may still get its Prepare. It counts only if no participant can commit.
     let are_all_unable = outcome.committed_by.is_empty() && unable.len() == outcome.participants.len();
     let has_record = |id: &NodeId| {
-        nodes.iter().any(|node| node.id == *id && node.of::<Server>().state_of(number).is_some())
+        nodes
+            .iter()
+            .any(|node| node.id == *id && node.state_as::<TwoPhaseCommit>().state_of(number).is_some())
     };
     let other = unable.into_iter().rfind(|other| are_all_unable || has_record(other))?;
     Some((coordinator::ID, other))
@@ -150,14 +153,17 @@ fn disagreement(outcome: &Outcome, number: u64, nodes: &[NodeFacts]) -> Option<(
 /// The word that says why a participant cannot commit a transaction.
 fn inability(participant: NodeId, number: u64, nodes: &[NodeFacts]) -> &'static str {
     let node = nodes.iter().find(|node| node.id == participant);
-    match node.and_then(|node| node.of::<Server>().state_of(number)) {
+    match node.and_then(|node| node.state_as::<TwoPhaseCommit>().state_of(number)) {
         None => "has-no-record",
-        Some(TransactionState::No) => "has-voted-no",
+        Some(TransactionState::VotedNo) => "has-voted-no",
         Some(_) => "has-aborted",
     }
 }
 
 /// Whether a participant has committed a transaction, or is prepared to.
 fn can_commit(node: &NodeFacts, number: u64) -> bool {
-    matches!(node.of::<Server>().state_of(number), Some(TransactionState::Yes(_) | TransactionState::Commit))
+    matches!(
+        node.state_as::<TwoPhaseCommit>().state_of(number),
+        Some(TransactionState::VotedYes(_) | TransactionState::Commit)
+    )
 }

@@ -7,7 +7,7 @@
 
 use super::coordinator::OpenTransaction;
 use super::fields::{LOCK, TRANSACTIONS};
-use super::{Disk, INQUIRE, Message, MessageBody, Out, Server, TransactionState, rules};
+use super::{Disk, INQUIRE_TIMER, Message, MessageBody, Out, TransactionState, TwoPhaseCommit, rules};
 use crate::model::NodeId;
 use crate::protocol::Input;
 use std::sync::Arc;
@@ -21,32 +21,36 @@ pub(super) enum Handled {
 
 /// `forget-yes`: a crash erases a participant's yes vote.
 pub(super) fn forget(disk: &mut Disk, out: &mut Out) {
-    if out.world.breaks(&rules::FORGET_YES)
-        && let Some((number, _)) = disk.prepared()
+    if out.world.has_bug(&rules::FORGET_YES)
+        && let Some((number, _)) = disk.transaction_in_doubt()
     {
-        Arc::make_mut(&mut disk.fates).remove(&number);
-        let reason = out.because(&rules::RESTART).had("transaction", number, &TRANSACTIONS);
-        reason.broken(&rules::FORGET_YES);
+        Arc::make_mut(&mut disk.transactions).remove(&number);
+        let reason = out.because(&rules::RESTART).with_old_value("transaction", number, &TRANSACTIONS);
+        reason.violated_by(&rules::FORGET_YES);
     }
 }
 
 /// Lets the enabled bugs act on an input.
-pub(super) fn intercept(server: &mut Server, input: &Input<Server>, out: &mut Out) -> Handled {
+pub(super) fn intercept(
+    server: &mut TwoPhaseCommit,
+    input: &Input<TwoPhaseCommit>,
+    out: &mut Out,
+) -> Handled {
     match input {
         Input::Receive { from, message } => intercept_message(server, *from, message, out),
-        Input::Timeout(timer, _) if **timer == INQUIRE => abort_alone(server, out),
+        Input::Timeout(timer, _) if **timer == INQUIRE_TIMER => abort_alone(server, out),
         Input::Timeout(..) | Input::Request(..) => Handled::No,
     }
 }
 
-fn intercept_message(server: &mut Server, from: NodeId, message: &Message, out: &mut Out) -> Handled {
+fn intercept_message(server: &mut TwoPhaseCommit, from: NodeId, message: &Message, out: &mut Out) -> Handled {
     // With `tell-before-write`, a decision reaches the disk only when the next message arrives.
-    if out.world.breaks(&rules::TELL_BEFORE_WRITE) {
+    if out.world.has_bug(&rules::TELL_BEFORE_WRITE) {
         server.persist(out);
     }
 
     match message.body() {
-        MessageBody::Prepare => always_vote_yes(server, message.transaction, message.change, out),
+        MessageBody::Prepare => always_vote_yes(server, message.transaction, message.balance_change, out),
         MessageBody::Yes => count_yes(server, from, message.transaction, out),
         MessageBody::No
         | MessageBody::Commit
@@ -57,17 +61,17 @@ fn intercept_message(server: &mut Server, from: NodeId, message: &Message, out: 
 }
 
 /// `yes-always`: a participant votes yes even if its account is locked or its balance is too low.
-fn always_vote_yes(server: &mut Server, number: u64, change: i64, out: &mut Out) -> Handled {
-    let has_voted = server.disk.fates.contains_key(&number);
-    if !out.world.breaks(&rules::YES_ALWAYS) || has_voted {
+fn always_vote_yes(server: &mut TwoPhaseCommit, number: u64, change: i64, out: &mut Out) -> Handled {
+    let has_voted = server.disk.transactions.contains_key(&number);
+    if !out.world.has_bug(&rules::YES_ALWAYS) || has_voted {
         return Handled::No;
     }
 
     let should_vote_yes = server.can_prepare(number, change, out);
-    if server.prepared().is_some() {
-        out.reason().broken_with_text(&rules::YES_ALWAYS, "locked");
+    if server.transaction_in_doubt().is_some() {
+        out.last_reason().violated_by_with_text(&rules::YES_ALWAYS, "locked");
     } else if !should_vote_yes {
-        out.reason().broken(&rules::YES_ALWAYS);
+        out.last_reason().violated_by(&rules::YES_ALWAYS);
     }
     server.vote_yes(number, change, out);
     Handled::Yes
@@ -75,9 +79,9 @@ fn always_vote_yes(server: &mut Server, number: u64, change: i64, out: &mut Out)
 
 /// Handles a yes vote at which a coordinator with `commit-early` or `tell-before-write` commits. Any other vote is left
 /// to the correct handler, which may count it again without harm.
-fn count_yes(server: &mut Server, from: NodeId, number: u64, out: &mut Out) -> Handled {
-    let commits_early = out.world.breaks(&rules::COMMIT_EARLY);
-    if !commits_early && !out.world.breaks(&rules::TELL_BEFORE_WRITE) {
+fn count_yes(server: &mut TwoPhaseCommit, from: NodeId, number: u64, out: &mut Out) -> Handled {
+    let commits_early = out.world.has_bug(&rules::COMMIT_EARLY);
+    if !commits_early && !out.world.has_bug(&rules::TELL_BEFORE_WRITE) {
         return Handled::No;
     }
 
@@ -91,17 +95,17 @@ fn count_yes(server: &mut Server, from: NodeId, number: u64, out: &mut Out) -> H
     Handled::Yes
 }
 
-/// Commits a transaction in the same steps as [`Server::handle_yes`].
-fn commit_unsafely(server: &mut Server, number: u64, open: OpenTransaction, out: &mut Out) {
+/// Commits a transaction in the same steps as [`TwoPhaseCommit::handle_yes`].
+fn commit_unsafely(server: &mut TwoPhaseCommit, number: u64, open: OpenTransaction, out: &mut Out) {
     // `commit-early`: votes may still be missing.
     server.close_to_commit(number, &open, out);
     if !open.is_unanimous() {
-        out.reason().with("nodes", open.participants).broken(&rules::COMMIT_EARLY);
+        out.last_reason().with("nodes", open.participants).violated_by(&rules::COMMIT_EARLY);
     }
 
     // `tell-before-write`: the commit record is only in memory, and a crash brings back the disk as it is now.
     let record = open.commit_record(&out.world.config);
-    if out.breaks(&rules::TELL_BEFORE_WRITE) {
+    if out.has_bug(&rules::TELL_BEFORE_WRITE) {
         server.stale_disk.get_or_insert_with(|| server.disk.clone());
         server.disk.set(number, record);
     } else {
@@ -112,13 +116,15 @@ fn commit_unsafely(server: &mut Server, number: u64, open: OpenTransaction, out:
 }
 
 /// `abort-alone`: a participant that is in doubt aborts instead of asking the coordinator.
-fn abort_alone(server: &mut Server, out: &mut Out) -> Handled {
-    if !out.world.breaks(&rules::ABORT_ALONE) {
+fn abort_alone(server: &mut TwoPhaseCommit, out: &mut Out) -> Handled {
+    if !out.world.has_bug(&rules::ABORT_ALONE) {
         return Handled::No;
     }
-    let Some(number) = server.prepared() else { return Handled::No };
+    let Some(number) = server.transaction_in_doubt() else { return Handled::No };
 
-    out.because(&rules::IN_DOUBT).had("transaction", number, &LOCK).broken(&rules::ABORT_ALONE);
+    out.because(&rules::IN_DOUBT)
+        .with_old_value("transaction", number, &LOCK)
+        .violated_by(&rules::ABORT_ALONE);
     server.persist_state(number, TransactionState::Abort, out);
     Handled::Yes
 }

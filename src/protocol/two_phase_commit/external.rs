@@ -10,9 +10,11 @@
 //! node with the program's state. A disk's `fates` are the states of its transactions.
 
 use super::coordinator::{OpenTransaction, commit_result, ticket};
-use super::open_disk::OpenDisk;
-use super::{Disk, INQUIRE, Message, MessageBody, Out, PATIENCE, Server, TransactionState, message};
-use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::number};
+use super::open_disk::IndexedDisk;
+use super::{
+    Disk, INQUIRE_TIMER, Message, MessageBody, Out, TransactionState, TwoPhaseCommit, VOTE_TIMEOUT, message,
+};
+use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::parse_number};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, RecordedRun};
 use serde_json::Value;
@@ -20,29 +22,29 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The JSON interface for an external coordinator or participant.
-pub static EXTERNAL_SERVER: ExternalServer<Server> = ExternalServer {
+pub static EXTERNAL_SERVER: ExternalServer<TwoPhaseCommit> = ExternalServer {
     state: state_in_request,
     disk_fields: &[],
     standardize: |_, _| {},
     includes_request_number: true,
-    read: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
-    read_standard: |_, _, _, _| None,
+    read_answer: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
+    read_standard_answer: |_, _, _, _| None,
 };
 
 /// The state of a node as a program receives it.
-fn state_in_request(server: &Server) -> Datum {
-    let states = server.words().into_iter().map(|(number, state)| (number, state.into()));
+fn state_in_request(server: &TwoPhaseCommit) -> Datum {
+    let states = server.transaction_states().into_iter().map(|(number, state)| (number, state.into()));
     let transactions = Datum::Slots(states.collect());
 
-    if server.coordinates() {
+    if server.is_coordinator() {
         let open = server.open.iter().map(|(number, open)| {
-            let fields = vec![("participants", open.participants.into()), ("yes", open.yes.into())];
+            let fields = vec![("participants", open.participants.into()), ("yes", open.yes_votes.into())];
             (*number, Datum::Record(fields))
         });
         return Datum::Record(vec![("open", Datum::Slots(open.collect())), ("transactions", transactions)]);
     }
 
-    let prepared = server.disk.prepared().map(|(number, change)| {
+    let prepared = server.disk.transaction_in_doubt().map(|(number, change)| {
         Datum::Record(vec![("transaction", number.into()), ("change", change.into())])
     });
     Datum::Record(vec![
@@ -80,7 +82,7 @@ fn read_state_names(state: &AnswerFields<'_>) -> BTreeMap<u64, &'static str> {
     let mut names = BTreeMap::new();
     for (key, value) in state.get("transactions").as_object().into_iter().flatten() {
         let name = ["open", "yes", "no", "commit", "abort"].into_iter().find(|name| value == name);
-        if let (Some(number), Some(name)) = (number(key), name) {
+        if let (Some(number), Some(name)) = (parse_number(key), name) {
             names.insert(number, name);
         }
     }
@@ -93,7 +95,7 @@ fn read_open(state: &AnswerFields<'_>) -> Result<BTreeMap<u64, Votes>, Diagnosti
     for (key, transaction) in state.get("open").as_object().into_iter().flatten() {
         let fields = AnswerFields(transaction);
         let votes = Votes { participants: fields.nodes("participants")?, yes: fields.nodes("yes")? };
-        open.insert(number(key).ok_or_else(|| state.wrong("open"))?, votes);
+        open.insert(parse_number(key).ok_or_else(|| state.invalid_field("open"))?, votes);
     }
     Ok(open)
 }
@@ -115,27 +117,27 @@ fn read_disk(state: &AnswerFields<'_>, coordinates: bool) -> Result<Disk, Diagno
             Some("commit") => TransactionState::Commit,
             Some("open" | "abort") if coordinates => TransactionState::Begun,
             Some("abort") => TransactionState::Abort,
-            Some("no") => TransactionState::No,
+            Some("no") => TransactionState::VotedNo,
             // A yes vote needs its change, so it is read from `prepared` below.
             Some("yes") => continue,
-            _ => return Err(state.wrong("transactions")),
+            _ => return Err(state.invalid_field("transactions")),
         };
-        fates.insert(number(name).ok_or_else(|| state.wrong("transactions"))?, parsed);
+        fates.insert(parse_number(name).ok_or_else(|| state.invalid_field("transactions"))?, parsed);
     }
 
     let prepared = state.get("prepared");
     if !prepared.is_null() {
-        let change = prepared["change"].as_i64().ok_or_else(|| state.wrong("prepared"))?;
-        fates.insert(AnswerFields(prepared).number("transaction")?, TransactionState::Yes(change));
+        let change = prepared["change"].as_i64().ok_or_else(|| state.invalid_field("prepared"))?;
+        fates.insert(AnswerFields(prepared).number("transaction")?, TransactionState::VotedYes(change));
     }
 
     // The coordinator has no account, so its balance stays the initial one.
     let balance = if coordinates {
         Disk::default().balance
     } else {
-        state.get("balance").as_i64().ok_or_else(|| state.wrong("balance"))?
+        state.get("balance").as_i64().ok_or_else(|| state.invalid_field("balance"))?
     };
-    Ok(Disk { balance, fates: Arc::new(fates) })
+    Ok(Disk { balance, transactions: Arc::new(fates) })
 }
 
 impl ExternalStep {
@@ -170,26 +172,33 @@ fn parse_message(fields: &AnswerFields<'_>) -> Result<(NodeId, Message), Diagnos
         MessageBody::Done,
         MessageBody::Inquire,
     ];
-    let body =
-        bodies.into_iter().find(|body| body.kind().trace == kind).ok_or_else(|| fields.wrong("type"))?;
+    let body = bodies
+        .into_iter()
+        .find(|body| body.kind().trace_name == kind)
+        .ok_or_else(|| fields.invalid_field("type"))?;
 
     // Only Prepare carries a change.
     let text = fields.text("text")?;
     let change = if body == MessageBody::Prepare {
-        text.as_deref().and_then(message::parse_balance_command).ok_or_else(|| fields.wrong("text"))?
+        text.as_deref()
+            .and_then(message::parse_balance_command)
+            .ok_or_else(|| fields.invalid_field("text"))?
     } else {
         0
     };
-    Ok((fields.node("to")?, Message { transaction: fields.number("transaction")?, says: body, change }))
+    Ok((
+        fields.node("to")?,
+        Message { transaction: fields.number("transaction")?, body, balance_change: change },
+    ))
 }
 
-impl RecordedRun<Server> for ExternalStep {
+impl RecordedRun<TwoPhaseCommit> for ExternalStep {
     /// Gives `node`, which has taken the built-in step, the program's state and effects, and explains a mismatch.
-    fn correct(
+    fn adopt_recorded_state(
         &self,
         (_, received): (u64, Option<&Message>),
-        before: &Server,
-        node: &mut Server,
+        before: &TwoPhaseCommit,
+        node: &mut TwoPhaseCommit,
         out: &mut Out,
     ) {
         let expected = node.clone();
@@ -207,32 +216,38 @@ impl RecordedRun<Server> for ExternalStep {
 
         self.replace_effects(before, &expected, node, received, out);
         if let Some(mismatch) = mismatch {
-            external::blame(mismatch, out);
+            external::put_mismatch_first(mismatch, out);
         }
     }
 }
 
 impl ExternalStep {
     /// Gives a node the state that the program returned, and keeps apart what it has persisted if that differs.
-    fn replace_state(&self, before: &Server, expected: &Server, node: &mut Server, now: u64) {
-        node.disk = OpenDisk::new(&self.disk);
-        node.stale_disk = self.persisted.as_ref().filter(|disk| **disk != self.disk).map(OpenDisk::new);
+    fn replace_state(
+        &self,
+        before: &TwoPhaseCommit,
+        expected: &TwoPhaseCommit,
+        node: &mut TwoPhaseCommit,
+        now: u64,
+    ) {
+        node.disk = IndexedDisk::new(&self.disk);
+        node.stale_disk = self.persisted.as_ref().filter(|disk| **disk != self.disk).map(IndexedDisk::new);
         node.open = self.open_transactions(before, expected, now);
     }
 
     /// The program's open transactions. It does not know their commands and start times, so those stay as they were.
     fn open_transactions(
         &self,
-        before: &Server,
-        expected: &Server,
+        before: &TwoPhaseCommit,
+        expected: &TwoPhaseCommit,
         now: u64,
     ) -> BTreeMap<u64, OpenTransaction> {
         let mut open = BTreeMap::new();
         for (number, &Votes { participants, yes }) in &self.open {
             let known = before.open.get(number).or(expected.open.get(number));
             let command = known.map(|transaction| transaction.command.clone()).unwrap_or_default();
-            let since = known.map_or(now, |transaction| transaction.since);
-            open.insert(*number, OpenTransaction { command, participants, yes, since });
+            let since = known.map_or(now, |transaction| transaction.start_ms);
+            open.insert(*number, OpenTransaction { command, participants, yes_votes: yes, start_ms: since });
         }
         open
     }
@@ -241,16 +256,16 @@ impl ExternalStep {
     /// the replies to clients follow from its state.
     fn replace_effects(
         &self,
-        before: &Server,
-        expected: &Server,
-        node: &Server,
+        before: &TwoPhaseCommit,
+        expected: &TwoPhaseCommit,
+        node: &TwoPhaseCommit,
         received: Option<&Message>,
         out: &mut Out,
     ) {
         // A request stays accepted only if the program has recorded its transaction.
-        out.all.retain(|effect| match effect {
+        out.list.retain(|effect| match effect {
             Effect::Because(_) => true,
-            Effect::Take(ticket) => node.disk.fates.contains_key(&ticket.index),
+            Effect::AcceptRequest(ticket) => node.disk.transactions.contains_key(&ticket.index),
             _ => false,
         });
         self.answer_clients(before, node, out);
@@ -260,16 +275,16 @@ impl ExternalStep {
 
         // The coordinator's timer keeps running until it fires or no transaction is open.
         if node.open.is_empty() {
-            out.disarm(&PATIENCE);
+            out.disarm(&VOTE_TIMEOUT);
         } else if needs_new_timeout {
-            out.arm(&PATIENCE);
+            out.arm(&VOTE_TIMEOUT);
         }
 
         // A participant's timer runs while it is in doubt.
-        if node.prepared().is_some() {
-            out.arm(&INQUIRE);
+        if node.transaction_in_doubt().is_some() {
+            out.arm(&INQUIRE_TIMER);
         } else {
-            out.disarm(&INQUIRE);
+            out.disarm(&INQUIRE_TIMER);
         }
 
         out.persist(self.persisted.as_ref().unwrap_or(&self.disk));
@@ -279,19 +294,19 @@ impl ExternalStep {
     }
 
     /// Tells the clients of the transactions that the program has closed whether they have committed.
-    fn answer_clients(&self, before: &Server, after: &Server, out: &mut Out) {
+    fn answer_clients(&self, before: &TwoPhaseCommit, after: &TwoPhaseCommit, out: &mut Out) {
         let closed = before.open.iter().filter(|(number, _)| !after.open.contains_key(number));
         for (&number, transaction) in closed {
             if self.commits(number) {
                 out.reply(ticket(number), commit_result(transaction.command.clone(), number));
             } else {
-                out.settle(number, None);
+                out.resolve_request(number, None);
             }
         }
     }
 
     /// The transactions whose state the program names differently than this node would.
-    fn differing_states(&self, node: &Server) -> BTreeMap<u64, &'static str> {
+    fn differing_states(&self, node: &TwoPhaseCommit) -> BTreeMap<u64, &'static str> {
         let mut names = self.state_names.clone();
         names.retain(|number, name| node.state_name(*number) != Some(name));
         names
@@ -299,7 +314,7 @@ impl ExternalStep {
 
     /// Whether the coordinator commits a transaction that it closes.
     fn commits(&self, number: u64) -> bool {
-        if let Some(state) = self.disk.fates.get(&number) {
+        if let Some(state) = self.disk.transactions.get(&number) {
             return *state == TransactionState::Commit;
         }
 
@@ -312,9 +327,9 @@ impl ExternalStep {
     /// that will not commit.
     fn check(
         &self,
-        before: &Server,
-        expected: &Server,
-        actual: &Server,
+        before: &TwoPhaseCommit,
+        expected: &TwoPhaseCommit,
+        actual: &TwoPhaseCommit,
         received: Option<&Message>,
         out: &Out,
     ) -> Option<Reason> {
@@ -323,7 +338,8 @@ impl ExternalStep {
             external::differing_field(&fields, &actual.without_aborts(), &expected.without_aborts());
         if let Some(name) = difference {
             // The explanation quotes the state as the program wrote it.
-            let as_returned = Server { external_states: self.differing_states(actual), ..actual.clone() };
+            let as_returned =
+                TwoPhaseCommit { external_states: self.differing_states(actual), ..actual.clone() };
             return external::wrong_field(name, &as_returned, expected, out);
         }
 
@@ -338,8 +354,8 @@ impl ExternalStep {
 fn must_send(
     to: NodeId,
     message: &Message,
-    before: &Server,
-    expected: &Server,
+    before: &TwoPhaseCommit,
+    expected: &TwoPhaseCommit,
     received: Option<&Message>,
 ) -> bool {
     let number = message.transaction;
@@ -347,7 +363,7 @@ fn must_send(
     match (message.body(), cause) {
         (MessageBody::Done, _) => false,
         // A participant need not repeat its vote once it knows the outcome.
-        (MessageBody::Yes, _) => matches!(expected.state_of(number), Some(TransactionState::Yes(_))),
+        (MessageBody::Yes, _) => matches!(expected.state_of(number), Some(TransactionState::VotedYes(_))),
         // A vote on a closed transaction needs no reply, because the voter will ask.
         (_, Some(MessageBody::Yes)) => before.open.contains_key(&number),
         // After a no or a timeout, only the participants that are known to be in doubt must be told.
@@ -356,39 +372,39 @@ fn must_send(
     }
 }
 
-impl Server {
+impl TwoPhaseCommit {
     /// The state of each transaction as a single word.
-    pub(crate) fn words(&self) -> BTreeMap<u64, &'static str> {
-        let numbers = self.disk.fates.keys().chain(self.external_states.keys());
+    pub(crate) fn transaction_states(&self) -> BTreeMap<u64, &'static str> {
+        let numbers = self.disk.transactions.keys().chain(self.external_states.keys());
         numbers.filter_map(|number| Some((*number, self.state_name(*number)?))).collect()
     }
 
     /// The transaction for which a participant has locked its account.
-    pub(crate) fn lock(&self) -> Option<u64> {
-        self.disk.prepared().map(|(number, _)| number)
+    pub(crate) fn locking_transaction(&self) -> Option<u64> {
+        self.disk.transaction_in_doubt().map(|(number, _)| number)
     }
 
     /// The yes votes that the coordinator has counted for an open transaction.
     pub(crate) fn yes_votes(&self, number: u64) -> NodeSet {
-        self.open.get(&number).map(|open| open.yes).unwrap_or_default()
+        self.open.get(&number).map(|open| open.yes_votes).unwrap_or_default()
     }
 
     /// This node without a participant's records of transactions that will not commit.
-    fn without_aborts(&self) -> Server {
+    fn without_aborts(&self) -> TwoPhaseCommit {
         let mut disk = self.disk.to_disk();
         let is_aborted =
-            |state: &TransactionState| matches!(state, TransactionState::No | TransactionState::Abort);
-        Arc::make_mut(&mut disk.fates).retain(|_, state| !is_aborted(state));
-        Server { disk: OpenDisk::new(&disk), ..self.clone() }
+            |state: &TransactionState| matches!(state, TransactionState::VotedNo | TransactionState::Abort);
+        Arc::make_mut(&mut disk.transactions).retain(|_, state| !is_aborted(state));
+        TwoPhaseCommit { disk: IndexedDisk::new(&disk), ..self.clone() }
     }
 
     /// Whether it is safe for a node in this state to send this message.
     fn justifies(&self, message: &Message) -> bool {
-        let state = self.disk.fates.get(&message.transaction);
-        let is_prepared = matches!(state, Some(TransactionState::Yes(_)));
+        let state = self.disk.transactions.get(&message.transaction);
+        let is_prepared = matches!(state, Some(TransactionState::VotedYes(_)));
         let is_committed = state == Some(&TransactionState::Commit);
 
-        if self.coordinates() {
+        if self.is_coordinator() {
             return match message.body() {
                 MessageBody::Commit => is_committed,
                 MessageBody::Abort => !is_committed && !self.open.contains_key(&message.transaction),

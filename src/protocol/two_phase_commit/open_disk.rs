@@ -10,50 +10,54 @@ use std::sync::Arc;
 
 /// The contents of a [`Disk`], in a map that is cheap to copy, and with an index of the transactions in doubt.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct OpenDisk {
+pub(super) struct IndexedDisk {
     pub balance: i64,
-    /// The state of each transaction, by number. Change it only with [`OpenDisk::set`].
-    pub fates: Arc<OrderedMap<TransactionState>>,
+    /// The state of each transaction, by number. Change it only with [`IndexedDisk::set`].
+    pub transactions: Arc<OrderedMap<TransactionState>>,
     /// The changes of the transactions in which it is in doubt. Only a bug makes that more than one.
     in_doubt: BTreeMap<u64, i64>,
 }
 
-impl OpenDisk {
-    pub fn new(disk: &Disk) -> OpenDisk {
-        let mut open = OpenDisk { balance: disk.balance, fates: Arc::default(), in_doubt: BTreeMap::new() };
-        for (number, state) in disk.fates.iter() {
+impl IndexedDisk {
+    pub fn new(disk: &Disk) -> IndexedDisk {
+        let mut open =
+            IndexedDisk { balance: disk.balance, transactions: Arc::default(), in_doubt: BTreeMap::new() };
+        for (number, state) in disk.transactions.iter() {
             open.set(*number, *state);
         }
         open
     }
 
     pub fn to_disk(&self) -> Disk {
-        Disk { balance: self.balance, fates: Arc::new(self.fates.to_map()) }
+        Disk { balance: self.balance, transactions: Arc::new(self.transactions.to_map()) }
     }
 
     /// Changes the state of a transaction, and keeps the list of those in doubt up to date.
     pub fn set(&mut self, number: u64, state: TransactionState) {
-        Arc::make_mut(&mut self.fates).insert(number, state);
+        Arc::make_mut(&mut self.transactions).insert(number, state);
         match state {
-            TransactionState::Yes(change) => self.in_doubt.insert(number, change),
+            TransactionState::VotedYes(change) => self.in_doubt.insert(number, change),
             _ => self.in_doubt.remove(&number),
         };
     }
 
-    /// Like [`Disk::prepared`].
-    pub fn prepared(&self) -> Option<(u64, i64)> {
+    /// Like [`Disk::transaction_in_doubt`].
+    pub fn transaction_in_doubt(&self) -> Option<(u64, i64)> {
         self.in_doubt.last_key_value().map(|(number, change)| (*number, *change))
     }
 
     /// Whether it holds a commit record for this transaction.
     pub fn has_committed(&self, number: u64) -> bool {
-        matches!(self.fates.get(&number), Some(TransactionState::Commit | TransactionState::Committing(_)))
+        matches!(
+            self.transactions.get(&number),
+            Some(TransactionState::Commit | TransactionState::Committing(_))
+        )
     }
 
     /// The transactions that have another state on the other disk, or are on only one of the two.
-    pub fn differences(&self, other: &OpenDisk) -> BTreeSet<u64> {
-        let changed_here = self.fates.changes_since(&other.fates);
-        let changed_in_other = other.fates.changes_since(&self.fates);
+    pub fn differences(&self, other: &IndexedDisk) -> BTreeSet<u64> {
+        let changed_here = self.transactions.changes_since(&other.transactions);
+        let changed_in_other = other.transactions.changes_since(&self.transactions);
         changed_here.into_iter().chain(changed_in_other).map(|(number, _)| *number).collect()
     }
 }

@@ -1,16 +1,16 @@
 //! The overview of two-phase commit: a round and a column for each transaction.
 //!
-//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`Round`]
+//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`TrackedRound`]
 //! shows how far one exchange of messages has come, as a position in a list of phases. The table has a row for each
 //! node, with columns for its state and a grid of [`Tile`]s. Strings such as `map.balance` are keys in the
 //! message catalog, and a *hue* is the number of a color.
 
 use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE, YES};
-use super::{Outcomes, PATIENCE, Server, TransactionState, coordinator, nodes_in_doubt, rules};
+use super::{Outcomes, TransactionState, TwoPhaseCommit, VOTE_TIMEOUT, coordinator, nodes_in_doubt, rules};
 use crate::model::overview::{
-    Brief, Count, Exchange, NodeRow, NodeTable, Overview, Pattern, Round, RoundKind, Source, StateCell,
-    StateColumn, Tally, Tile, Wanted, log_grid,
+    AwaitedReply, MessagePattern, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress, RoundKind,
+    RoundMessages, StateCell, StateColumn, Tally, Tile, TileShortForm, TrackedRound, log_grid,
 };
 use crate::model::{Datum, Event, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, Voters, labels};
 use std::collections::BTreeSet;
@@ -24,7 +24,7 @@ const OUTCOME_PHASE: usize = 2;
 const MAX_ROUNDS: usize = 2;
 
 /// Describes the current state of the coordinator and the participants.
-pub(super) fn overview(source: &Source<'_>) -> Overview {
+pub(super) fn overview(source: &OverviewInput<'_>) -> Overview {
     let facts = source.facts;
     let is_down = facts.down().contains(coordinator::ID);
     let key = if is_down { "status.coordinator-down" } else { "status.coordinator" };
@@ -34,89 +34,100 @@ pub(super) fn overview(source: &Source<'_>) -> Overview {
         summary.push(UiText::plain("status.in-doubt").with("names", in_doubt));
     }
 
-    let mut rounds: Vec<Round> = shown_transactions(source).map(|number| round(number, source)).collect();
+    let mut rounds: Vec<TrackedRound> =
+        shown_transactions(source).map(|number| round(number, source)).collect();
     if rounds.is_empty() {
-        rounds.push(Round::new("tracker.next-transaction".into(), None, &PHASES).waiting());
+        rounds.push(TrackedRound::new("tracker.next-transaction".into(), None, &PHASES).not_started());
     }
     Overview { summary, rounds, table: table(source) }
 }
 
 /// The numbers of the newest transactions and of the one that the screen explains, in order. A participant may be in doubt
 /// about one of which the coordinator has lost its record.
-fn shown_transactions(source: &Source<'_>) -> impl Iterator<Item = u64> {
+fn shown_transactions(source: &OverviewInput<'_>) -> impl Iterator<Item = u64> {
     let facts = source.facts;
-    let recorded = &server(coordinator::ID, facts).disk.fates;
+    let recorded = &server(coordinator::ID, facts).disk.transactions;
     let mut numbers: BTreeSet<u64> = recorded.keys().rev().take(MAX_ROUNDS).copied().collect();
-    numbers.extend(facts.nodes.iter().filter_map(|node| node.of::<Server>().prepared()));
+    numbers.extend(
+        facts.nodes.iter().filter_map(|node| node.state_as::<TwoPhaseCommit>().transaction_in_doubt()),
+    );
 
     let mut shown: BTreeSet<u64> = numbers.into_iter().rev().take(MAX_ROUNDS).collect();
     shown.extend(source.explained_position(coordinator::ID, "transaction"));
     shown.into_iter()
 }
 
-fn server(node: NodeId, facts: &Facts) -> &Server {
-    facts.nodes[node.index()].of()
+fn server(node: NodeId, facts: &Facts) -> &TwoPhaseCommit {
+    facts.nodes[node.index()].state_as()
 }
 
 /// The Yes votes that the coordinator has counted, if a transaction is open.
 pub(super) fn votes(number: u64, facts: &Facts) -> Option<Tally> {
     let open = server(coordinator::ID, facts).open.get(&number)?;
-    Some(tally(number, open.participants, open.yes, facts))
+    Some(tally(number, open.participants, open.yes_votes, facts))
 }
 
 fn tally(number: u64, participants: NodeSet, counted: NodeSet, facts: &Facts) -> Tally {
-    let [prepare, yes] = [&PREPARE, &YES].map(|kind| Pattern::of(kind).with("transaction", number));
-    let exchange = Exchange::new(coordinator::ID, prepare, yes);
+    let [prepare, yes] = [&PREPARE, &YES].map(|kind| MessagePattern::of(kind).with("transaction", number));
+    let exchange = RoundMessages::new(coordinator::ID, prepare, yes);
 
     let voters = Voters::at_least(participants.len(), participants);
-    Tally::new(Wanted::YesVotes, exchange, voters, counted).required_by(&rules::COMMIT, facts)
+    Tally::new(AwaitedReply::YesVotes, exchange, voters, counted).with_quorum_rule(&rules::COMMIT, facts)
 }
 
 /// How far a transaction has come: the votes while it is open, and then the participants that know the outcome.
-fn round(number: u64, source: &Source<'_>) -> Round {
+fn round(number: u64, source: &OverviewInput<'_>) -> TrackedRound {
     let facts = source.facts;
     let title = UiText::plain("tracker.transaction").with("index", number);
-    let round = Round::new(title, Some(coordinator::ID), &PHASES)
-        .of_kind(RoundKind::Transaction)
-        .colored(number)
-        .about("transaction", number)
-        .serving(coordinator::ticket(number));
-    let participants = facts.safety().of::<Outcomes>().participants(number);
+    let round = TrackedRound::new(title, Some(coordinator::ID), &PHASES)
+        .with_kind(RoundKind::Transaction)
+        .with_hue(number)
+        .with_message_field("transaction", number)
+        .with_ticket(coordinator::ticket(number));
+    let participants = facts.safety().record::<Outcomes>().participants(number);
 
     match votes(number, facts) {
-        Some(tally) => round.collecting(VOTE_PHASE, tally, source),
+        Some(tally) => round.with_tally(VOTE_PHASE, tally, source),
         None => outcome_phase(round, number, participants, source),
     }
 }
 
 /// The round of a transaction that the coordinator has closed. It lasts until all participants have finished, and is
 /// blocked while one of them needs a coordinator that is down.
-fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, source: &Source<'_>) -> Round {
+fn outcome_phase(
+    mut round: TrackedRound,
+    number: u64,
+    participants: NodeSet,
+    source: &OverviewInput<'_>,
+) -> TrackedRound {
     let facts = source.facts;
     let commits = server(coordinator::ID, facts).disk.has_committed(number);
     // If the coordinator has lost a commit, the phase keeps the name of both outcomes.
     if commits {
         round.phases[OUTCOME_PHASE] = "tracker.commit".into();
-        round = round.having_passed(VOTE_PHASE, tally(number, participants, NodeSet::default(), facts));
-    } else if !facts.safety().of::<Outcomes>().is_decided(number) {
+        round = round.with_passed_phase(VOTE_PHASE, tally(number, participants, NodeSet::default(), facts));
+    } else if !facts.safety().record::<Outcomes>().is_decided(number) {
         round.phases[OUTCOME_PHASE] = "tracker.abort".into();
         // A narrow tracker shows only the last phase, which must not read like a success.
         round.phases[OUTCOME_PHASE + 1] = "tracker.aborted".into();
     }
 
     let unfinished: NodeSet = participants.iter().filter(|node| !is_finished(*node, number, facts)).collect();
-    let count =
-        Count::new("tracker.count-finished", participants.without(unfinished).len(), participants.len());
-    round = round.at(OUTCOME_PHASE, Some(count));
+    let count = QuorumProgress::new(
+        "tracker.count-finished",
+        participants.without(unfinished).len(),
+        participants.len(),
+    );
+    round = round.at_phase(OUTCOME_PHASE, Some(count));
     if let Some((label, sentence)) = disagreement(commits, number, participants, facts) {
-        return round.stopped(label, sentence);
+        return round.stuck_with_sentence(label, sentence);
     }
     if unfinished.is_empty() {
         return round.done();
     }
 
-    let decisions = [&COMMIT, &ABORT].map(|kind| Pattern::of(kind).with("transaction", number));
-    round = round.spreading(
+    let decisions = [&COMMIT, &ABORT].map(|kind| MessagePattern::of(kind).with("transaction", number));
+    round = round.with_uninformed_nodes(
         decisions.into(),
         unfinished,
         UiText::plain("round.no-outcome").with("index", number),
@@ -130,34 +141,34 @@ fn outcome_phase(mut round: Round, number: u64, participants: NodeSet, source: &
 
     if !commits && !uninformed.is_empty() && !has_aborted(number, participants, source) {
         let has_vote = participants.iter().any(|node| server(node, facts).state_of(number).is_some());
-        round = round.at(if has_vote { VOTE_PHASE } else { PREPARE_PHASE }, None);
+        round = round.at_phase(if has_vote { VOTE_PHASE } else { PREPARE_PHASE }, None);
     }
     mark_if_blocked(round, number, uninformed, facts)
 }
 
 /// Whether the coordinator aborted a transaction before its last crash. An abort is not persisted, so this shows only in its
 /// messages, in their effects, or in a restart, which presumes it.
-fn has_aborted(number: u64, participants: NodeSet, source: &Source<'_>) -> bool {
+fn has_aborted(number: u64, participants: NodeSet, source: &OverviewInput<'_>) -> bool {
     let facts = source.facts;
-    let abort = Pattern::of(&ABORT).with("transaction", number);
+    let abort = MessagePattern::of(&ABORT).with("transaction", number);
     let request = number.checked_sub(1).and_then(|index| facts.clients.get(index));
-    let age = request.map_or(0, |request| facts.step.saturating_sub(request.asked.step));
-    let mut later_steps = source.steps.iter().rev().take(age as usize);
+    let age = request.map_or(0, |request| facts.step.saturating_sub(request.made_at.step));
+    let mut later_steps = source.recent_steps.iter().rev().take(age as usize);
 
     participants.iter().any(|node| has_state(node, number, TransactionState::Abort, facts))
-        || source.sent.iter().any(|message| abort.matches(&**message))
+        || source.recent_messages.iter().any(|message| abort.matches(&**message))
         || later_steps.any(|step| step.event == Event::Restart(coordinator::ID))
 }
 
 /// Marks a round as stuck if participants have voted Yes and can only ask the coordinator, which is down.
-fn mark_if_blocked(round: Round, number: u64, uninformed: NodeSet, facts: &Facts) -> Round {
+fn mark_if_blocked(round: TrackedRound, number: u64, uninformed: NodeSet, facts: &Facts) -> TrackedRound {
     // A participant that has not voted yet may still vote No.
     let blocked: NodeSet =
         uninformed.iter().filter(|node| server(*node, facts).state_of(number).is_some()).collect();
-    if blocked.is_empty() || facts.broken.contains(&&rules::ABORT_ALONE) {
+    if blocked.is_empty() || facts.injected_bugs.contains(&&rules::ABORT_ALONE) {
         return round;
     }
-    round.stopped(
+    round.stuck_with_sentence(
         "tracker.blocked",
         UiText::plain("round.blocked").with("names", blocked).with("index", number),
     )
@@ -177,7 +188,7 @@ fn disagreement(
 
     let (label, key, names) = if !commits && !committed.is_empty() {
         ("tracker.committed-anyway", "round.committed-anyway", committed)
-    } else if facts.safety().of::<Outcomes>().is_decided(number) && !others.is_empty() {
+    } else if facts.safety().record::<Outcomes>().is_decided(number) && !others.is_empty() {
         ("tracker.not-committed", "round.not-committed", others)
     } else {
         return None;
@@ -193,7 +204,7 @@ fn has_state(node: NodeId, number: u64, state: TransactionState, facts: &Facts) 
 /// Whether a participant is done with a closed transaction: it is not in doubt, and no late Prepare can make it so.
 fn is_finished(node: NodeId, number: u64, facts: &Facts) -> bool {
     match server(node, facts).state_of(number) {
-        Some(state) => !matches!(state, TransactionState::Yes(_)),
+        Some(state) => !matches!(state, TransactionState::VotedYes(_)),
         None => !is_in_flight(&PREPARE, node, number, facts),
     }
 }
@@ -219,24 +230,27 @@ fn is_in_flight(kind: &MessageKind, to: NodeId, number: u64, facts: &Facts) -> b
 
 /// A participant's card has its balance and its lock.
 fn row(node: &NodeFacts) -> NodeRow {
-    let server = node.of::<Server>();
+    let server = node.state_as::<TwoPhaseCommit>();
     let row = NodeRow::new(node, None);
-    if server.coordinates() {
+    if server.is_coordinator() {
         return row;
     }
 
     let balance = StateCell::of_text(UiText::plain("map.balance").with("value", server.disk.balance));
     let lock = match node.read(LOCK.whole()) {
-        Datum::Text(change) => UiText::plain("map.locked").with("value", labels::command(&change)),
+        Datum::Text(change) => UiText::plain("map.locked").with("value", labels::short_command(&change)),
         _ => UiText::plain("map.no-lock"),
     };
-    row.with_body(vec![balance, StateCell::of_text(lock).hue(server.prepared().unwrap_or(0))])
+    row.with_card_lines(vec![
+        balance,
+        StateCell::of_text(lock).with_hue(server.transaction_in_doubt().unwrap_or(0)),
+    ])
 }
 
 /// The state of a transaction at a node. A transaction has its own color, unless it will not commit.
 fn tile(node: &NodeFacts, number: u64) -> Option<Tile> {
     const NO_HUE: u64 = 0;
-    let server = node.of::<Server>();
+    let server = node.state_as::<TwoPhaseCommit>();
     let state = server.state_name(number)?;
     let (key, letter) = match state {
         "open" => ("table.open", '?'),
@@ -253,31 +267,38 @@ fn tile(node: &NodeFacts, number: u64) -> Option<Tile> {
 
     let committed = state == "commit";
     let hue = if matches!(state, "no" | "abort") { NO_HUE } else { number };
-    Some(Tile { strong: committed, committed, brief: Brief::Letter(letter), ..Tile::new(key.into(), hue) })
+    Some(Tile {
+        is_saturated: committed,
+        committed,
+        short_form: TileShortForm::Letter(letter),
+        ..Tile::new(key.into(), hue)
+    })
 }
 
 /// The change for which a participant has locked its account.
 fn lock_cell(node: &NodeFacts) -> StateCell {
     match node.read(LOCK.whole()) {
-        Datum::Text(change) => StateCell::new(labels::command(&change)),
+        Datum::Text(change) => StateCell::new(labels::short_command(&change)),
         other => StateCell::new(other),
     }
 }
 
-fn table(source: &Source<'_>) -> NodeTable {
+fn table(source: &OverviewInput<'_>) -> NodeTable {
     let facts = source.facts;
-    let last_numbers =
-        facts.nodes.iter().filter_map(|node| node.of::<Server>().disk.fates.keys().next_back());
+    let last_numbers = facts
+        .nodes
+        .iter()
+        .filter_map(|node| node.state_as::<TwoPhaseCommit>().disk.transactions.keys().next_back());
     let len = last_numbers.max().copied().unwrap_or(0);
     let focus = len;
 
     // The numbers are priorities: if space is short, the columns with the lowest ones stay.
     let balance = StateColumn::of_field(&BALANCE, 1, facts);
     let columns = vec![
-        StateColumn::role(facts).at_least("coordinator".len()),
-        StateColumn { about: "table.about-balance".into(), ..balance },
+        StateColumn::role(facts).with_min_width("coordinator".len()),
+        StateColumn { description: "table.about-balance".into(), ..balance },
         StateColumn::new("locked", ["field.locked", "table.about-locked"], 2, facts, lock_cell),
-        StateColumn::timer(&PATIENCE, "table.vote-timeout", 3, facts),
+        StateColumn::timer(&VOTE_TIMEOUT, "table.vote-timeout", 3, facts),
     ];
 
     NodeTable {

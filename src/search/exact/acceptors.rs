@@ -3,7 +3,7 @@
 //! Each acceptor is given by the last proposal that it has accepted, starting with n1. Promises do not matter, because a
 //! new proposer can always pick a higher ballot. No proposer is active and no message is in flight.
 
-use crate::model::{Ballot, Datum, UiText, majority};
+use crate::model::{Ballot, Datum, UiText, majority_size};
 
 /// The last proposal that an acceptor has accepted, if any.
 pub type Accepted<V> = Option<(Ballot, V)>;
@@ -11,7 +11,7 @@ pub type Accepted<V> = Option<(Ballot, V)>;
 /// What can become of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Verdict {
+pub enum ValueStatus {
     /// A majority has accepted it with the same ballot.
     Chosen,
     /// Some run chooses it.
@@ -32,7 +32,7 @@ fn is_held_by_majority<V: Eq>(acceptors: &[Accepted<V>], proposal: &(Ballot, V))
 /// Whether more than half of the acceptors meet a condition.
 fn holds_for_majority<V>(acceptors: &[Accepted<V>], condition: impl Fn(&Accepted<V>) -> bool) -> bool {
     let count = acceptors.iter().filter(|accepted| condition(accepted)).count();
-    count >= majority(acceptors.len())
+    count >= majority_size(acceptors.len())
 }
 
 /// Whether an acceptor has accepted nothing with a ballot above this one.
@@ -55,34 +55,34 @@ pub fn adoptable<V: Eq>(acceptors: &[Accepted<V>], value: &V) -> Option<Ballot> 
 }
 
 /// The verdict of a value, over all futures. The acceptors must have no [`contradiction`].
-pub fn verdict<V: Eq>(acceptors: &[Accepted<V>], value: &V) -> Verdict {
+pub fn verdict<V: Eq>(acceptors: &[Accepted<V>], value: &V) -> ValueStatus {
     if chosen(acceptors).is_some_and(|(_, chosen)| chosen == value) {
-        Verdict::Chosen
+        ValueStatus::Chosen
     } else if is_open(acceptors) || adoptable(acceptors, value).is_some() {
-        Verdict::Possible
+        ValueStatus::Possible
     } else {
-        Verdict::Impossible
+        ValueStatus::Impossible
     }
 }
 
 /// Why no run of Paxos produces a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Contradiction<V> {
+pub enum AcceptorContradiction<V> {
     /// One ballot carries two values.
     TwoValues(Ballot, [V; 2]),
     /// The first proposal is chosen, and the second has a higher ballot but another value (P2).
     IgnoresChosen([(Ballot, V); 2]),
 }
 
-impl<V: Into<Datum>> Contradiction<V> {
+impl<V: Into<Datum>> AcceptorContradiction<V> {
     /// The reason, as a sentence.
     pub fn text(self) -> UiText {
         match self {
-            Contradiction::TwoValues(ballot, [one, other]) => {
+            AcceptorContradiction::TwoValues(ballot, [one, other]) => {
                 UiText::plain("given.two-values").with("ballot", ballot).with("one", one).with("other", other)
             }
-            Contradiction::IgnoresChosen([(ballot, value), (higher, other)]) => {
+            AcceptorContradiction::IgnoresChosen([(ballot, value), (higher, other)]) => {
                 let text = UiText::plain("given.ignores-chosen").with("ballot", ballot).with("value", value);
                 text.with("higher", higher).with("other", other)
             }
@@ -90,14 +90,14 @@ impl<V: Into<Datum>> Contradiction<V> {
     }
 }
 
-/// A reason why this state cannot occur. `None` means that no [`Contradiction`] was found, which does not prove that a
+/// A reason why this state cannot occur. `None` means that no [`AcceptorContradiction`] was found, which does not prove that a
 /// run produces it.
-pub fn contradiction<V: Eq + Clone>(acceptors: &[Accepted<V>]) -> Option<Contradiction<V>> {
+pub fn contradiction<V: Eq + Clone>(acceptors: &[Accepted<V>]) -> Option<AcceptorContradiction<V>> {
     // Each ballot has only one value.
     for (ballot, value) in acceptors.iter().flatten() {
         for (other_ballot, other_value) in acceptors.iter().flatten() {
             if other_ballot == ballot && other_value != value {
-                return Some(Contradiction::TwoValues(*ballot, [value.clone(), other_value.clone()]));
+                return Some(AcceptorContradiction::TwoValues(*ballot, [value.clone(), other_value.clone()]));
             }
         }
     }
@@ -106,5 +106,5 @@ pub fn contradiction<V: Eq + Clone>(acceptors: &[Accepted<V>]) -> Option<Contrad
     let (chosen_ballot, chosen_value) = chosen(acceptors)?.clone();
     let mut proposals = acceptors.iter().flatten();
     let higher = proposals.find(|(ballot, value)| *ballot > chosen_ballot && *value != chosen_value)?;
-    Some(Contradiction::IgnoresChosen([(chosen_ballot, chosen_value), higher.clone()]))
+    Some(AcceptorContradiction::IgnoresChosen([(chosen_ballot, chosen_value), higher.clone()]))
 }

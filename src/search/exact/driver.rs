@@ -19,7 +19,7 @@ impl Driver {
     /// Begins a run that first ends any outage.
     pub fn new(from: &dyn Simulation) -> Option<Driver> {
         let mut driver = Driver { sim: from.fork(), events: Vec::new() };
-        for event in outage::ending(&from.facts()) {
+        for event in outage::repair_events(&from.facts()) {
             driver.apply(event)?;
         }
         Some(driver)
@@ -51,7 +51,7 @@ impl Driver {
         kinds: &[&MessageKind],
         matches: impl Fn(&dyn AnyEnvelope) -> bool,
     ) -> Option<Arc<dyn AnyEnvelope>> {
-        for flight in self.sim.flights().iter().rev() {
+        for flight in self.sim.messages_in_flight().iter().rev() {
             let message = flight.message();
             let is_on_link = message.from() == from && message.to() == to;
             if is_on_link && kinds.contains(&message.kind()) && matches(message) {
@@ -66,8 +66,8 @@ impl Driver {
         self.apply(Event::Deliver(request.id()))?;
 
         // A reply would be the newest message, and would have been sent in this step.
-        let newest = self.sim.flights().pop()?;
-        let is_reply = newest.message().step() == self.sim.step();
+        let newest = self.sim.messages_in_flight().pop()?;
+        let is_reply = newest.message().sent_in_step() == self.sim.step_count();
         if is_reply { Some(Event::Deliver(newest.message().id())) } else { None }
     }
 

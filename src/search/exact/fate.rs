@@ -8,9 +8,9 @@
 //! Fates are computed after every key press, so the common cases are decided without a search or a pass over a log.
 
 use super::runs_protocol;
-use crate::model::{Answer, Attempt, Command, Datum, Facts, NodeId, Request};
+use crate::model::{Attempt, Command, Datum, Facts, NodeId, Request, RequestStatus};
 use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::two_phase_commit::{Server as TwoPhaseCommit, TransactionState};
+use crate::protocol::two_phase_commit::{TransactionState, TwoPhaseCommit};
 use crate::protocol::{passive::Passive, paxos::Paxos, raft::Raft};
 use crate::sim::Simulation;
 
@@ -56,7 +56,7 @@ pub(crate) struct Fates<'a> {
 impl<'a> Fates<'a> {
     /// `is_reachable` says whether the run began in a state that correct nodes can reach.
     pub fn new(sim: &'a dyn Simulation, facts: &'a Facts, is_reachable: bool) -> Fates<'a> {
-        let is_predictable = is_reachable && facts.rules_hold();
+        let is_predictable = is_reachable && facts.assumptions_hold();
         Fates { sim, facts, is_predictable, entries: EntryFates::new(facts, is_predictable) }
     }
 
@@ -70,10 +70,12 @@ impl<'a> Fates<'a> {
         if request.is_read() {
             return None;
         }
-        match attempt.answer {
-            Answer::Refused(_) => None,
-            Answer::Told(_) => self.after_reply(request, attempt),
-            Answer::Nothing | Answer::Unknown => self.without_reply(request, attempt, is_retried),
+        match attempt.status {
+            RequestStatus::Refused(_) => None,
+            RequestStatus::Acknowledged(_) => self.after_reply(request, attempt),
+            RequestStatus::Pending | RequestStatus::Unknown => {
+                self.without_reply(request, attempt, is_retried)
+            }
         }
     }
 
@@ -147,6 +149,6 @@ fn split_transaction(facts: &Facts, number: u64) -> Option<Fate> {
     let violation = violations.find(|violation| violation.number("transaction") == number)?;
     let Datum::Node(participant) = violation.value("other") else { return None };
 
-    let state = facts.node(participant)?.of::<TwoPhaseCommit>().state_of(number);
+    let state = facts.node(participant)?.state_as::<TwoPhaseCommit>().state_of(number);
     if matches!(state, Some(TransactionState::Commit)) { None } else { Some(Fate::MissingAt(participant)) }
 }

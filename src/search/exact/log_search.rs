@@ -22,7 +22,7 @@
 
 use super::log_tree::{EMPTY, LogEnd, LogTree, Position};
 use super::winners::{Move, Winner, Winners};
-use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet, majority};
+use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet, majority_size};
 use std::collections::BTreeSet;
 
 /// The number of states after which a search that the user has asked for gives up.
@@ -253,7 +253,7 @@ impl<'a> LogSearch<'a> {
     }
 
     fn quorum(&self) -> usize {
-        majority(self.node_count.into())
+        majority_size(self.node_count.into())
     }
 
     /// The least up-to-date log that wins an election. It gets the votes of the `quorum` least up-to-date nodes.
@@ -344,7 +344,7 @@ impl<'a> LogSearch<'a> {
         }
 
         let SenderRole::Candidate { granted, undecided } = sender.role else { return true };
-        let willing = self.voters(state, sender.node).among(undecided);
+        let willing = self.voters(state, sender.node).intersection(undecided);
         let votes: NodeSet = granted.iter().chain(willing.iter()).collect();
         votes.len() >= self.quorum()
     }

@@ -8,13 +8,13 @@
 use super::log_search::{LogSearch, MAX_STATES, Sender};
 use super::log_tree::LogEnd;
 use super::winners::{Move, Winner};
-use crate::model::{MAX_NODES, NodeId, NodeSet, UiText, majority};
+use crate::model::{MAX_NODES, NodeId, NodeSet, UiText, majority_size};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// What can become of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Verdict {
+pub enum EntryStatus {
     /// No run removes it from every log.
     Safe,
     /// One run commits it, and another removes it from every log.
@@ -32,7 +32,7 @@ pub struct EntryVerdict {
     /// The term.
     pub term: u64,
     /// What can become of it.
-    pub verdict: Verdict,
+    pub verdict: EntryStatus,
     /// The node that needs the fewest moves to win an election without the entry. It is `None` if the entry is safe.
     pub(super) threat: Option<Winner>,
 }
@@ -75,7 +75,7 @@ pub fn voters(logs: &[Vec<u64>], candidate: NodeId) -> NodeSet {
 pub fn electable(logs: &[Vec<u64>]) -> NodeSet {
     nodes(logs)
         .map(|(node, _)| node)
-        .filter(|node| voters(logs, *node).len() >= majority(logs.len()))
+        .filter(|node| voters(logs, *node).len() >= majority_size(logs.len()))
         .collect()
 }
 
@@ -110,11 +110,11 @@ pub(super) fn verdicts_of(search: &LogSearch<'_>, logs: &[Vec<u64>]) -> Vec<Entr
 fn judge(search: &LogSearch<'_>, entry: LogEnd) -> EntryVerdict {
     let threat = search.winner_without(entry).cloned();
     let verdict = if threat.is_none() {
-        Verdict::Safe
+        EntryStatus::Safe
     } else if search.has_winner_with(entry) {
-        Verdict::AtRisk
+        EntryStatus::AtRisk
     } else {
-        Verdict::Doomed
+        EntryStatus::Doomed
     };
     EntryVerdict { index: entry.index as u64, term: entry.term, verdict, threat }
 }
@@ -122,7 +122,7 @@ fn judge(search: &LogSearch<'_>, entry: LogEnd) -> EntryVerdict {
 /// Why no run of Raft produces some logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Contradiction {
+pub enum LogContradiction {
     /// An entry has a lower term than the one before it, or term 0.
     TermFalls {
         /// The node with this log.
@@ -157,31 +157,31 @@ pub enum Contradiction {
     },
 }
 
-impl Contradiction {
+impl LogContradiction {
     /// The reason, as a sentence.
     pub fn text(self) -> UiText {
         match self {
-            Contradiction::TermFalls { node, index } => {
+            LogContradiction::TermFalls { node, index } => {
                 UiText::plain("given.term-falls").with("node", node).with("index", index)
             }
-            Contradiction::TermBeginsTwice { term, starts: [(one, first), (other, second)] } => {
+            LogContradiction::TermBeginsTwice { term, starts: [(one, first), (other, second)] } => {
                 let text = UiText::plain("given.term-begins-twice").with("term", term);
                 text.with("one", one).with("first", first).with("other", other).with("second", second)
             }
-            Contradiction::LogMatching { nodes: [one, other], index, term, differs } => {
+            LogContradiction::LogMatching { nodes: [one, other], index, term, differs } => {
                 let text = UiText::plain("given.log-matching").with("one", one).with("other", other);
                 text.with("index", index).with("term", term).with("differs", differs)
             }
-            Contradiction::NoMajority { term, ahead } => {
+            LogContradiction::NoMajority { term, ahead } => {
                 UiText::plain("given.no-majority").with("term", term).with("count", ahead)
             }
         }
     }
 }
 
-/// A reason why these logs cannot occur. `None` means that no [`Contradiction`] was found, which does not prove that a
+/// A reason why these logs cannot occur. `None` means that no [`LogContradiction`] was found, which does not prove that a
 /// run produces them.
-pub fn contradiction(logs: &[Vec<u64>]) -> Option<Contradiction> {
+pub fn contradiction(logs: &[Vec<u64>]) -> Option<LogContradiction> {
     let starts = match term_starts(logs) {
         Ok(starts) => starts,
         Err(contradiction) => return Some(contradiction),
@@ -191,8 +191,8 @@ pub fn contradiction(logs: &[Vec<u64>]) -> Option<Contradiction> {
     for (term, start) in starts {
         let ahead = nodes_ahead_of_leader(logs, term, start.log_before);
         let possible_votes = logs.len() - ahead;
-        if possible_votes < majority(logs.len()) {
-            return Some(Contradiction::NoMajority { term, ahead });
+        if possible_votes < majority_size(logs.len()) {
+            return Some(LogContradiction::NoMajority { term, ahead });
         }
     }
     None
@@ -214,14 +214,14 @@ impl TermStart<'_> {
 }
 
 /// Finds where each term begins. Fails if the terms of a log do not rise, or if two logs disagree about a beginning.
-fn term_starts(logs: &[Vec<u64>]) -> Result<BTreeMap<u64, TermStart<'_>>, Contradiction> {
+fn term_starts(logs: &[Vec<u64>]) -> Result<BTreeMap<u64, TermStart<'_>>, LogContradiction> {
     let mut starts = BTreeMap::new();
     for (node, log) in nodes(logs) {
         for (offset, &term) in log.iter().enumerate() {
             let log_before = &log[..offset];
             let previous_term = LogEnd::of(log_before).term;
             if term == 0 || term < previous_term {
-                return Err(Contradiction::TermFalls { node, index: offset as u64 + 1 });
+                return Err(LogContradiction::TermFalls { node, index: offset as u64 + 1 });
             }
 
             if term > previous_term {
@@ -235,16 +235,16 @@ fn term_starts(logs: &[Vec<u64>]) -> Result<BTreeMap<u64, TermStart<'_>>, Contra
 }
 
 /// One leader created all entries of a term, so they must follow the same entry in every log.
-fn check_same_start(term: u64, first: TermStart<'_>, second: TermStart<'_>) -> Result<(), Contradiction> {
+fn check_same_start(term: u64, first: TermStart<'_>, second: TermStart<'_>) -> Result<(), LogContradiction> {
     let index = second.index();
     if first.index() != index {
         let starts = [(first.node, first.index()), (second.node, index)];
-        return Err(Contradiction::TermBeginsTwice { term, starts });
+        return Err(LogContradiction::TermBeginsTwice { term, starts });
     }
 
     if LogEnd::of(first.log_before) != LogEnd::of(second.log_before) {
         let nodes = [first.node, second.node];
-        return Err(Contradiction::LogMatching { nodes, index, term, differs: index - 1 });
+        return Err(LogContradiction::LogMatching { nodes, index, term, differs: index - 1 });
     }
     Ok(())
 }

@@ -16,7 +16,7 @@
 //! one hidden acceptance per ballot, only of a value that is still needed, and in the lowest unused ballot.
 
 use super::budget::{Budget, Exhausted};
-use crate::model::{Ballot, NodeId, NodeSet, majority};
+use crate::model::{Ballot, NodeId, NodeSet, majority_size};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 
@@ -319,7 +319,7 @@ impl Search<'_> {
     }
 
     fn quorum(&self) -> usize {
-        majority(self.acceptors.len())
+        majority_size(self.acceptors.len())
     }
 }
 

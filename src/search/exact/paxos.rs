@@ -6,33 +6,33 @@
 //! An [`Instance`] is one agreement on one value. Each of its values is chosen, still possible or impossible, and the
 //! [`Grounds`] say why. The verdict follows from the grounds.
 
-use super::acceptors::{self, Accepted, Verdict};
+use super::acceptors::{self, Accepted, ValueStatus};
 use super::paxos_run::{self, Goal, Wanted};
 use super::paxos_state::{Chosen, Instance, command_or_no_op, instances};
-use super::{Grounds, Inexact, ValueVerdict};
+use super::{Grounds, NoExactOutlook, ValueVerdict};
 use crate::model::{Command, Event, Facts, UiText};
 use crate::sim::Simulation;
 
 /// For each instance, the verdicts of its values, and then that of any other command.
-pub(super) fn verdicts(sim: &dyn Simulation, facts: &Facts) -> Result<Vec<ValueVerdict>, Inexact> {
+pub(super) fn verdicts(sim: &dyn Simulation, facts: &Facts) -> Result<Vec<ValueVerdict>, NoExactOutlook> {
     let instances = instances(facts);
     if !facts.safety().violations.is_empty() || instances.iter().any(Instance::ignores_chosen) {
-        return Err(Inexact::State);
+        return Err(NoExactOutlook::State);
     }
 
     let mut verdicts = Vec::new();
     for instance in &instances {
         for value in &instance.values {
-            verdicts.push(instance.judge(Wanted::Value(value), sim));
+            verdicts.push(instance.verdict(Wanted::Value(value), sim));
         }
-        verdicts.push(instance.judge(Wanted::NewCommand, sim));
+        verdicts.push(instance.verdict(Wanted::NewCommand, sim));
     }
     Ok(verdicts)
 }
 
 /// A run in which a possible value is chosen.
 pub(super) fn run_choosing(sim: &dyn Simulation, judged: &ValueVerdict) -> Option<Vec<Event>> {
-    if judged.verdict != Verdict::Possible {
+    if judged.verdict != ValueStatus::Possible {
         return None;
     }
 
@@ -48,15 +48,15 @@ pub(super) fn contradiction(facts: &Facts) -> Option<UiText> {
 
 impl Instance {
     /// Whether a value is chosen in this instance, or can still be.
-    pub fn judge(&self, wanted: Wanted<'_>, sim: &dyn Simulation) -> ValueVerdict {
+    pub fn verdict(&self, wanted: Wanted<'_>, sim: &dyn Simulation) -> ValueVerdict {
         let grounds = match &self.chosen {
             Some(chosen) => grounds_after_choice(wanted, chosen),
             None => self.grounds_before_choice(wanted, sim),
         };
         let verdict = match grounds {
-            Grounds::Accepted(..) | Grounds::Marked => Verdict::Chosen,
-            Grounds::Adopted(..) | Grounds::Open(_) | Grounds::InProgress => Verdict::Possible,
-            Grounds::OtherChosen(_) | Grounds::Outvoted => Verdict::Impossible,
+            Grounds::Accepted(..) | Grounds::Marked => ValueStatus::Chosen,
+            Grounds::Adopted(..) | Grounds::Open(_) | Grounds::InProgress => ValueStatus::Possible,
+            Grounds::OtherChosen(_) | Grounds::Outvoted => ValueStatus::Impossible,
         };
         ValueVerdict { slot: self.slot, value: wanted.value().cloned(), verdict, grounds }
     }

@@ -18,7 +18,7 @@ use crate::model::{
 use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
 use crate::protocol::paxos::message::{PREPARE, PROMISE, PROPOSE};
-use crate::protocol::paxos::{Paxos, RETRY, ballots};
+use crate::protocol::paxos::{Paxos, RETRY, paxos_record};
 use crate::sim::Simulation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -88,9 +88,11 @@ impl Goal<'_> {
     fn is_reached(&self, sim: &dyn Simulation) -> bool {
         let history = sim.safety();
         match self.slot {
-            None => ballots(history).chosen.iter().any(|command| self.wants(&Some(command.clone()))),
+            None => paxos_record(history).chosen.iter().any(|command| self.wants(&Some(command.clone()))),
             Some(slot) => {
-                let Some(ballots) = multi_paxos::guarantees::slots(history).get(slot) else { return false };
+                let Some(ballots) = multi_paxos::guarantees::records_by_slot(history).get(slot) else {
+                    return false;
+                };
                 ballots.chosen.iter().any(|value| self.wants(&value_of(value.clone())))
             }
         }
@@ -103,7 +105,7 @@ pub(super) fn choose(from: &dyn Simulation, goal: &Goal<'_>) -> Option<Vec<Event
 
     // A ballot has begun if its proposals are in flight, or if its proposer is still using it.
     let mut begun_ballots = ballots_of_proposals_in_flight(from);
-    begun_ballots.extend(from.config().all().filter_map(|node| driver.active_ballot(node)));
+    begun_ballots.extend(from.config().node_ids().filter_map(|node| driver.active_ballot(node)));
 
     for ballot in begun_ballots {
         if let Some(continued) = driver.with_ballot(ballot, goal) {
@@ -119,7 +121,7 @@ pub(super) fn choose(from: &dyn Simulation, goal: &Goal<'_>) -> Option<Vec<Event
 }
 
 fn ballots_of_proposals_in_flight(sim: &dyn Simulation) -> BTreeSet<Ballot> {
-    let proposals = sim.flights().into_iter().filter(|flight| *flight.message().kind() == PROPOSE);
+    let proposals = sim.messages_in_flight().into_iter().filter(|flight| *flight.message().kind() == PROPOSE);
     proposals.filter_map(|proposal| ballot_in(proposal.field("ballot"))).collect()
 }
 
@@ -128,7 +130,7 @@ fn majorities(config: Config) -> impl Iterator<Item = NodeSet> {
     // Each bit of a mask stands for one node.
     let masks = (0_u16..1 << config.acceptors().len())
         .filter(move |mask| mask.count_ones() as usize == config.quorum());
-    masks.map(move |mask| config.all().filter(|node| mask & (1 << node.index()) != 0).collect())
+    masks.map(move |mask| config.node_ids().filter(|node| mask & (1 << node.index()) != 0).collect())
 }
 
 impl Driver {
@@ -136,29 +138,31 @@ impl Driver {
     pub(super) fn active_ballot(&self, node: NodeId) -> Option<Ballot> {
         let state = self.sim.node(node);
         match state.activity() {
-            Activity::Asks | Activity::Leads => Some(Ballot { round: state.status.epoch, proposer: node }),
-            Activity::Down | Activity::Rests | Activity::Knows => None,
+            Activity::Campaigning | Activity::Leading => {
+                Some(Ballot { round: state.status.epoch, proposer: node })
+            }
+            Activity::Down | Activity::Following | Activity::Decided => None,
         }
     }
 
     /// Whether the proposer of a ballot is collecting promises for it.
     fn is_in_phase_1(&self, ballot: Ballot) -> bool {
         let proposer = self.sim.node(ballot.proposer);
-        proposer.activity() == Activity::Asks && proposer.status.epoch == ballot.round
+        proposer.activity() == Activity::Campaigning && proposer.status.epoch == ballot.round
     }
 
     /// Whether the proposer of a ballot has its promises, and is still using it.
     fn is_in_phase_2(&self, ballot: Ballot) -> bool {
         let proposer = self.sim.node(ballot.proposer);
-        proposer.activity() == Activity::Leads && proposer.status.epoch == ballot.round
+        proposer.activity() == Activity::Leading && proposer.status.epoch == ballot.round
     }
 
     fn has_elections(&self) -> bool {
-        elections::are_on(self.sim.profile(), self.sim.config())
+        elections::has_elections_on(self.sim.profile(), self.sim.config())
     }
 
     fn is_idle(&self, node: NodeId) -> bool {
-        self.sim.node(node).activity() == Activity::Rests
+        self.sim.node(node).activity() == Activity::Following
     }
 
     fn promised(&self, node: NodeId) -> Option<Ballot> {
@@ -182,7 +186,7 @@ impl Driver {
         let mut driver = self.fork();
 
         // The proposer must start afresh. Even an idle Multi-Paxos node may remember decisions and waiting commands.
-        let may_remember_slots = goal.slot.is_some() && self.sim.step() > 0;
+        let may_remember_slots = goal.slot.is_some() && self.sim.step_count() > 0;
         if !self.is_idle(proposer) || may_remember_slots {
             driver.reboot(proposer)?;
         }
@@ -191,7 +195,7 @@ impl Driver {
             driver.outbid_promises(proposer)?;
         }
         let start = if self.has_elections() {
-            Event::Fire(proposer, &ELECTION, None)
+            Event::Timeout(proposer, &ELECTION, None)
         } else {
             Event::Request(proposer, goal.command())
         };
@@ -202,10 +206,10 @@ impl Driver {
 
     /// Raises the next round of a single-decree proposer, if its ballot would be below a promise.
     fn outbid_promises(&mut self, proposer: NodeId) -> Option<()> {
-        let next = Ballot { round: self.sim.node(proposer).of::<Paxos>().next_round(), proposer };
-        match self.sim.config().all().filter_map(|node| self.promised(node)).max() {
+        let next = Ballot { round: self.sim.node(proposer).state_as::<Paxos>().next_round(), proposer };
+        match self.sim.config().node_ids().filter_map(|node| self.promised(node)).max() {
             Some(highest) if highest >= next => {
-                self.apply(Event::Order(proposer, AdminCommand::Ballot(highest.round + 1)))
+                self.apply(Event::Admin(proposer, AdminCommand::SetNextRound(highest.round + 1)))
             }
             _ => Some(()),
         }
@@ -215,7 +219,7 @@ impl Driver {
     fn node_with_highest_promise(&self) -> Option<NodeId> {
         // `max_by_key` returns the last of equals.
         let config = self.sim.config();
-        let nodes = config.all().rev().filter(|node| config.proposers().contains(*node));
+        let nodes = config.node_ids().rev().filter(|node| config.proposers().contains(*node));
         nodes.max_by_key(|node| (self.promised(*node), self.is_idle(*node)))
     }
 
@@ -293,14 +297,14 @@ impl Driver {
         }
 
         if self.has_elections() {
-            return self.apply(Event::Fire(leader, &HEARTBEAT, None));
+            return self.apply(Event::Timeout(leader, &HEARTBEAT, None));
         }
 
         // Otherwise a retry repeats the open proposals and fills holes. Its timer runs only while a client waits.
         if self.sim.node(leader).timers.is_empty() {
             self.apply(Event::Request(leader, goal.command()))?;
         }
-        self.apply(Event::Fire(leader, &RETRY, None))
+        self.apply(Event::Timeout(leader, &RETRY, None))
     }
 
     fn has_proposal(&self, leader: NodeId, slot: u64) -> bool {
@@ -310,14 +314,14 @@ impl Driver {
     /// The first slot from this one on for which a leader has a proposal.
     fn first_proposal_from(&self, leader: NodeId, slot: u64) -> Option<u64> {
         let node = self.sim.node(leader);
-        let (first, _) = node.of::<MultiPaxos>().proposals()?.range(slot..).next()?;
+        let (first, _) = node.state_as::<MultiPaxos>().open_proposals()?.range(slot..).next()?;
         Some(*first)
     }
 
     /// Delivers proposals of the wanted value to the acceptors that accept them, until it is chosen. Returns their number.
     fn deliver_proposals(&mut self, ballot: Ballot, goal: &Goal<'_>) -> usize {
         let events_before = self.events.len();
-        for acceptor in self.sim.config().all() {
+        for acceptor in self.sim.config().node_ids() {
             let proposal = self.find_message(ballot.proposer, acceptor, &[&PROPOSE], |message| {
                 goal.wants_proposal(message, ballot)
             });

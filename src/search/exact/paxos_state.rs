@@ -3,14 +3,14 @@
 //! [`paxos`](super::paxos) then judges each [`Instance`] without regard to the protocol that it came from.
 //!
 //! An *instance* is one agreement on one value. Its acceptors show only their last proposals, so the rest comes from
-//! the run's safety history, whose [`Ballots`] record every value that was proposed (`issued`) and every acceptance.
+//! the run's safety history, whose [`PaxosRecord`] record every value that was proposed (`issued`) and every acceptance.
 
 use super::acceptors::Accepted;
 use super::{Value, runs_protocol, value_of};
-use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet, majority};
+use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet, majority_size};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
 use crate::protocol::paxos::message::PROPOSE;
-use crate::protocol::paxos::{Ballots, Paxos, ballots};
+use crate::protocol::paxos::{Paxos, PaxosRecord, paxos_record};
 use std::collections::BTreeMap;
 
 /// One instance of Paxos.
@@ -51,7 +51,7 @@ impl Instance {
     pub fn possibly_chosen(&self) -> Option<&Value> {
         let mut by_ballot: Vec<&Accepted<Value>> = self.acceptors.iter().collect();
         by_ballot.sort();
-        let quorum = majority(by_ballot.len());
+        let quorum = majority_size(by_ballot.len());
         let majority = &by_ballot[by_ballot.len() - quorum..];
 
         // An acceptor without a proposal sorts first, so if the first has one, all have.
@@ -67,8 +67,8 @@ impl Instance {
     }
 
     /// Adds what the history of the run knows: the values that were proposed, and the one that is chosen.
-    fn add_history<V: Clone + Ord + Into<Datum>>(&mut self, ballots: &Ballots<V>, quorum: usize) {
-        ballots.issued.each(|_, values| {
+    fn add_history<V: Clone + Ord + Into<Datum>>(&mut self, ballots: &PaxosRecord<V>, quorum: usize) {
+        ballots.proposed.for_each(|_, values| {
             for value in values {
                 self.add_value(value_of(value.clone()));
             }
@@ -79,7 +79,7 @@ impl Instance {
     /// Adds what each Multi-Paxos node has accepted in this slot.
     fn add_acceptors(&mut self, slot: u64, facts: &Facts) {
         for node in &facts.nodes {
-            let accepted = node.of::<MultiPaxos>().accepted();
+            let accepted = node.state_as::<MultiPaxos>().accepted();
             let proposal = accepted.get(&slot).map(|(ballot, value)| (*ballot, value_of(value.clone())));
             self.acceptors.push(proposal);
 
@@ -97,22 +97,25 @@ pub(super) fn command_or_no_op(value: &Value) -> Command {
 }
 
 /// The first proposal that a majority has accepted.
-fn chosen_by_majority<V: Clone + Ord + Into<Datum>>(ballots: &Ballots<V>, quorum: usize) -> Option<Chosen> {
-    ballots.accepted.find(|ballot_key, votes| {
+fn chosen_by_majority<V: Clone + Ord + Into<Datum>>(
+    ballots: &PaxosRecord<V>,
+    quorum: usize,
+) -> Option<Chosen> {
+    ballots.accepted.find_map(|ballot_key, votes| {
         let (value, acceptors) = votes.iter().find(|(_, acceptors)| acceptors.len() >= quorum)?;
-        let ballot = Ballot::of_key(ballot_key)?;
+        let ballot = Ballot::from_key(ballot_key)?;
         Some(Chosen { ballot, value: value_of(value.clone()), acceptors: *acceptors })
     })
 }
 
 /// The value that the initial state marks as chosen, with the last ballot in which it was accepted.
-fn chosen_initially<V: Clone + Ord + Into<Datum>>(ballots: &Ballots<V>) -> Option<Chosen> {
+fn chosen_initially<V: Clone + Ord + Into<Datum>>(ballots: &PaxosRecord<V>) -> Option<Chosen> {
     let marked = value_of(ballots.chosen.first()?.clone());
 
     let mut last_ballot = None;
-    ballots.accepted.each(|ballot_key, votes| {
+    ballots.accepted.for_each(|ballot_key, votes| {
         if votes.iter().any(|(value, _)| value_of(value.clone()) == marked) {
-            last_ballot = Ballot::of_key(ballot_key);
+            last_ballot = Ballot::from_key(ballot_key);
         }
     });
     Some(Chosen { ballot: last_ballot?, value: marked, acceptors: NodeSet::default() })
@@ -135,7 +138,7 @@ pub(super) fn instances(facts: &Facts) -> Vec<Instance> {
 pub(super) fn single_decree(facts: &Facts) -> Instance {
     let mut instance = Instance::default();
     for node in &facts.nodes[..facts.config.acceptors().len()] {
-        let accepted = node.of::<Paxos>().accepted();
+        let accepted = node.state_as::<Paxos>().accepted();
         instance.acceptors.push(accepted.map(|(ballot, command)| (*ballot, Some(command.clone()))));
     }
     instance.unused_acceptors = instance.acceptors_where(Option::is_none);
@@ -143,7 +146,7 @@ pub(super) fn single_decree(facts: &Facts) -> Instance {
     for command in facts.safety().requested() {
         instance.add_value(Some(command));
     }
-    instance.add_history(ballots(facts.safety()), facts.config.quorum());
+    instance.add_history(paxos_record(facts.safety()), facts.config.quorum());
     instance
 }
 
@@ -172,11 +175,12 @@ fn slots_with_proposals(facts: &Facts) -> BTreeMap<u64, Instance> {
     let mut slots: BTreeMap<u64, Instance> = BTreeMap::new();
 
     // The proposals that the history of the run has recorded.
-    let history = multi_paxos::guarantees::slots(facts.safety());
-    history.each(|slot, ballots| slots.entry(slot).or_default().add_history(ballots, facts.config.quorum()));
+    let history = multi_paxos::guarantees::records_by_slot(facts.safety());
+    history
+        .for_each(|slot, ballots| slots.entry(slot).or_default().add_history(ballots, facts.config.quorum()));
 
     // Those that leaders are working on.
-    for proposals in facts.nodes.iter().filter_map(|node| node.of::<MultiPaxos>().proposals()) {
+    for proposals in facts.nodes.iter().filter_map(|node| node.state_as::<MultiPaxos>().open_proposals()) {
         for (slot, (_, value)) in proposals {
             slots.entry(*slot).or_default().add_value(value_of(value.clone()));
         }

@@ -13,7 +13,7 @@
 //! A plan proves nothing until it has been played, and neither does the lack of one: some logs need an entry that has
 //! since been overwritten everywhere, and no plan has such an entry.
 
-use crate::model::{NodeId, NodeSet, majority};
+use crate::model::{NodeId, NodeSet, majority_size};
 use std::collections::BTreeMap;
 
 /// The highest term for which a run is planned. A node needs one timeout for each that it skips.
@@ -132,7 +132,7 @@ impl NodeGoal {
 }
 
 /// A term with a leader, as the search has undone it.
-struct Reign<'a> {
+struct LeaderTerm<'a> {
     term: u64,
     leader: NodeId,
     /// The leader's log at the end of the term.
@@ -141,7 +141,7 @@ struct Reign<'a> {
     copies: BTreeMap<NodeId, Terms<'a>>,
 }
 
-impl<'a> Reign<'a> {
+impl<'a> LeaderTerm<'a> {
     /// The log with which the leader was elected.
     fn old_log(&self) -> Terms<'a> {
         &self.log[..self.log.partition_point(|term| *term < self.term)]
@@ -203,7 +203,7 @@ impl Election {
         election.supporters = undecided.filter(|node| may_vote(*node, leader)).collect();
 
         let possible_votes = election.voters_of(leader).len() + election.supporters.len();
-        (possible_votes >= majority(goal.len())).then_some(election)
+        (possible_votes >= majority_size(goal.len())).then_some(election)
     }
 
     /// The nodes that have voted for a candidate, including itself.
@@ -212,17 +212,25 @@ impl Election {
     }
 
     /// Casts the remaining votes: enough for the leader to win, and one by each node that has yet to enter its last term.
-    fn complete(&mut self, goal: &[NodeGoal], term: u64, reign: Option<&Reign<'_>>, next: Option<NodeId>) {
+    fn complete(
+        &mut self,
+        goal: &[NodeGoal],
+        term: u64,
+        reign: Option<&LeaderTerm<'_>>,
+        next: Option<NodeId>,
+    ) {
         let is_follower = |node| reign.is_some_and(|reign| reign.copies.contains_key(&node));
 
-        if let Some(&Reign { leader, .. }) = reign {
+        if let Some(&LeaderTerm { leader, .. }) = reign {
             // The best voters have to hear of this term anyway. If the next leader does, it needs only one timeout.
             let mut supporters = std::mem::take(&mut self.supporters);
             supporters.sort_by_key(|&node| {
                 (!goal[node.index()].ends_in(term), !is_follower(node), Some(node) != next)
             });
             for node in supporters {
-                if goal[node.index()].ends_in(term) || self.voters_of(leader).len() < majority(goal.len()) {
+                if goal[node.index()].ends_in(term)
+                    || self.voters_of(leader).len() < majority_size(goal.len())
+                {
                     self.votes.insert(node, leader);
                 }
             }
@@ -247,7 +255,7 @@ struct Search<'a> {
     highest_term: u64,
     allows_partial_copies: bool,
     /// The terms with a leader that have been undone, from the highest.
-    undone: Vec<Reign<'a>>,
+    undone: Vec<LeaderTerm<'a>>,
     /// For a term and the logs at its end, the most spare terms with which no plan was found.
     dead_ends: BTreeMap<(u64, Vec<LogEnd>), usize>,
     states: usize,
@@ -312,7 +320,7 @@ impl<'a> Search<'a> {
 
     fn undo_reign(
         &mut self,
-        reign: Reign<'a>,
+        reign: LeaderTerm<'a>,
         logs: &[Terms<'a>],
         spare_terms: usize,
     ) -> Option<Vec<Campaign>> {
@@ -331,7 +339,7 @@ impl<'a> Search<'a> {
     }
 
     /// The ways in which a term can have gone, or `None` if it needs no leader.
-    fn required_leaders(&self, term: u64, logs: &[Terms<'a>]) -> Option<Vec<Reign<'a>>> {
+    fn required_leaders(&self, term: u64, logs: &[Terms<'a>]) -> Option<Vec<LeaderTerm<'a>>> {
         // A node that is alone wins every election.
         let is_alone = self.goal.len() == 1;
         if let Some(node) = self.goal.iter().find(|node| is_alone || (node.is_leader && node.ends_in(term))) {
@@ -369,8 +377,8 @@ impl<'a> Search<'a> {
     }
 
     /// The term in which a leader with this log copies to every follower that it can.
-    fn reign(&self, term: u64, leader: NodeId, log: Terms<'a>, logs: &[Terms<'a>]) -> Reign<'a> {
-        let mut reign = Reign { term, leader, log, copies: BTreeMap::new() };
+    fn reign(&self, term: u64, leader: NodeId, log: Terms<'a>, logs: &[Terms<'a>]) -> LeaderTerm<'a> {
+        let mut reign = LeaderTerm { term, leader, log, copies: BTreeMap::new() };
         let shortest = if self.allows_partial_copies { 1 } else { reign.old_log().len().max(1) };
 
         for (node, &copied) in self.goal.iter().zip(logs) {

@@ -32,7 +32,7 @@ pub(super) fn lose(from: &dyn Simulation, entry: &EntryVerdict) -> Option<Vec<Ev
     }
     driver.elect(threat.node)?;
 
-    for follower in from.config().all() {
+    for follower in from.config().node_ids() {
         driver.overwrite(entry, threat.node, follower)?;
     }
     Some(driver.events)
@@ -41,7 +41,7 @@ pub(super) fn lose(from: &dyn Simulation, entry: &EntryVerdict) -> Option<Vec<Ev
 impl Driver {
     /// A copy of a node's state.
     fn raft(&self, node: NodeId) -> Raft {
-        self.sim.node(node).of::<Raft>().clone()
+        self.sim.node(node).state_as::<Raft>().clone()
     }
 
     fn leads(&self, node: NodeId) -> bool {
@@ -77,7 +77,7 @@ impl Driver {
 
         // Only a conflict deletes entries, so the leader needs an entry that the follower lacks.
         let leader_log = self.raft(leader).disk.log;
-        if leader_log.common(&follower_state.disk.log) == leader_log.last_index() {
+        if leader_log.common_prefix_len(&follower_state.disk.log) == leader_log.last_index() {
             self.append(leader)?;
         }
         self.replicate_until(leader, follower, |state| !has_entry(state, entry))
@@ -87,7 +87,11 @@ impl Driver {
     fn supporters(&self, candidate: NodeId) -> Vec<NodeId> {
         // The term of the request plays no part in comparing logs.
         let request = self.raft(candidate).vote_request(0);
-        self.sim.config().others(candidate).filter(|node| !self.raft(*node).is_ahead_of(&request)).collect()
+        self.sim
+            .config()
+            .others(candidate)
+            .filter(|node| !self.raft(*node).has_newer_log_than(&request))
+            .collect()
     }
 
     /// Lets a candidate win the election that it has begun, unless it is already leader.
@@ -128,7 +132,7 @@ impl Driver {
 
         let voters = self.choose_voters(node);
         let config = *self.sim.config();
-        if config.is(&raft::PREVOTE, "on") || config.is(&raft::LEASE, "on") {
+        if config.option_is(&raft::PREVOTE, "on") || config.option_is(&raft::LEASE, "on") {
             for voter in &voters {
                 self.forget_leader(*voter)?;
             }
@@ -154,15 +158,15 @@ impl Driver {
 
     /// A node in the newest term, unless this node is in that term itself.
     fn node_in_later_term(&self, node: NodeId) -> Option<NodeId> {
-        let newest = self.sim.config().all().max_by_key(|other| self.raft(*other).term())?;
+        let newest = self.sim.config().node_ids().max_by_key(|other| self.raft(*other).term())?;
         if self.raft(newest).term() > self.raft(node).term() { Some(newest) } else { None }
     }
 
     /// Lets a node time out and ask these voters.
     fn hold_election(&mut self, candidate: NodeId, voters: &[NodeId]) -> Option<()> {
-        let step_before = self.sim.step();
+        let step_before = self.sim.step_count();
         let node_ahead = self.node_in_later_term(candidate);
-        self.apply(Event::Fire(candidate, &ELECTION, None))?;
+        self.apply(Event::Timeout(candidate, &ELECTION, None))?;
 
         // If the timeout has not taken the candidate past the newest term, it first asks a node in that term. A
         // rejection tells it the term, so that its next election can succeed.
@@ -187,7 +191,7 @@ impl Driver {
 
     /// Delivers a request and its reply, if the candidate has sent one of this kind after the given step.
     fn ask(&mut self, candidate: NodeId, voter: NodeId, kind: &MessageKind, after_step: u64) -> Option<()> {
-        match self.find_message(candidate, voter, &[kind], |request| request.step() > after_step) {
+        match self.find_message(candidate, voter, &[kind], |request| request.sent_in_step() > after_step) {
             Some(request) => self.round_trip(&*request),
             None => Some(()),
         }
@@ -199,7 +203,7 @@ impl Driver {
             self.reboot(node)?;
         }
         if self.raft(node).has_leader_contact() {
-            self.apply(Event::Fire(node, &ELECTION, None))?;
+            self.apply(Event::Timeout(node, &ELECTION, None))?;
         }
         Some(())
     }
@@ -208,7 +212,7 @@ impl Driver {
     fn append(&mut self, leader: NodeId) -> Option<()> {
         // A leader refuses requests until its transfer of leadership has timed out.
         if self.raft(leader).extensions.transfer.transferee.is_some() {
-            self.apply(Event::Fire(leader, &ELECTION, None))?;
+            self.apply(Event::Timeout(leader, &ELECTION, None))?;
         }
         self.apply(Event::Request(leader, COMMAND.into()))
     }
@@ -216,7 +220,7 @@ impl Driver {
     /// Gives a follower the leader's log up to an index.
     fn replicate_up_to(&mut self, index: u64, leader: NodeId, follower: NodeId) -> Option<()> {
         let leader_log = self.raft(leader).disk.log;
-        self.replicate_until(leader, follower, |state| state.disk.log.common(&leader_log) >= index)
+        self.replicate_until(leader, follower, |state| state.disk.log.common_prefix_len(&leader_log) >= index)
     }
 
     /// Exchanges AppendEntries and replies until `is_done` holds for the follower.
@@ -248,7 +252,7 @@ impl Driver {
             });
             match request {
                 Some(request) => pending_reply = self.deliver(&*request),
-                None => self.apply(Event::Fire(leader, &HEARTBEAT, None))?,
+                None => self.apply(Event::Timeout(leader, &HEARTBEAT, None))?,
             }
         }
         None

@@ -13,7 +13,7 @@ use super::logs;
 use super::raft_state::{rafts, terms_in};
 use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet};
 use crate::protocol::raft::message::{APPEND, SNAPSHOT, VOTE, VOTE_REPLY};
-use crate::protocol::raft::{Raft, Role, commit::nth_highest, terms};
+use crate::protocol::raft::{Raft, Role, commit::nth_highest, raft_record};
 use std::collections::BTreeMap;
 
 /// A term, and the node that was its leader.
@@ -76,7 +76,7 @@ fn candidacy(candidate: &Raft, facts: &Facts) -> Option<SenderRole> {
                 granted.insert(message.from());
             }
         } else if *message.kind() == VOTE && message.from() == candidate.id {
-            let voter: &Raft = facts.node(message.to())?.of();
+            let voter: &Raft = facts.node(message.to())?.state_as();
             if has_vote_for(voter, candidate) {
                 undecided.insert(voter.id);
             }
@@ -121,7 +121,7 @@ fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
         return Some(Append {
             id,
             to,
-            prev_log_index: entries.after() as usize,
+            prev_log_index: entries.prev_index() as usize,
             log: terms_in(entries.log()),
         });
     }
@@ -130,7 +130,7 @@ fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
     if *message.kind() == SNAPSHOT
         && let Some(Datum::Number(last_index)) = message.field("last_included_index")
     {
-        let committed = terms(facts.safety()).committed.up_to(last_index);
+        let committed = raft_record(facts.safety()).longest_applied.up_to(last_index);
         return Some(Append { id, to, prev_log_index: 0, log: terms_in(&committed) });
     }
     None
@@ -141,7 +141,7 @@ fn is_redundant(sender: &Sender, earlier: &[Sender], facts: &Facts, logs: &[Vec<
     // It must be sure to win a new election, so only votes that no earlier sender can take away count.
     let unaffected = nodes_out_of_reach(earlier, facts);
     let can_win_again = unaffected.contains(sender.node)
-        && logs::voters(logs, sender.node).among(unaffected).len() >= facts.config.quorum();
+        && logs::voters(logs, sender.node).intersection(unaffected).len() >= facts.config.quorum();
 
     // It must still have the entries that it has sent.
     let sender_log = &logs[sender.node.index()];

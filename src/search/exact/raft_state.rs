@@ -1,11 +1,11 @@
 //! Reads the nodes and logs of a Raft cluster, and checks the conditions under which exact verdicts apply to it.
 
 use crate::model::{Facts, Log};
-use crate::protocol::raft::{Raft, Role, SIZE, WITNESSES};
+use crate::protocol::raft::{INITIAL_MEMBERS, Raft, Role, WITNESSES};
 
 /// The state of each node. The protocol must be Raft.
 pub(super) fn rafts(facts: &Facts) -> impl Iterator<Item = &Raft> + Clone {
-    facts.nodes.iter().map(|node| node.of())
+    facts.nodes.iter().map(|node| node.state_as())
 }
 
 /// The term of each entry of a log.
@@ -20,7 +20,7 @@ pub(super) fn logs_of(facts: &Facts) -> Vec<Vec<u64>> {
 
 /// Whether all nodes are ordinary members, and stay so.
 pub(super) fn has_fixed_members(facts: &Facts) -> bool {
-    facts.config.number(&SIZE).is_none() && facts.config.number(&WITNESSES).is_none()
+    facts.config.option_number(&INITIAL_MEMBERS).is_none() && facts.config.option_number(&WITNESSES).is_none()
 }
 
 /// Whether the newest term that had a leader cannot get a second one: a majority has voted in it, or has left it.

@@ -9,7 +9,7 @@
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::text::clip;
-use crate::model::{Answer, Attempt, Facts, NodeId, Request, UiText, labels};
+use crate::model::{Attempt, Facts, NodeId, Request, RequestStatus, UiText, labels};
 use crate::search::exact::NO_OP;
 use crate::search::exact::fate::{Fate, Fates};
 use crate::session::Session;
@@ -37,18 +37,18 @@ impl Session {
     /// The fates of the writes at the current moment, whose facts are `facts`.
     pub(crate) fn fates<'a>(&'a self, facts: &'a Facts) -> Fates<'a> {
         // A state that was entered by hand may be one that no run produces.
-        let is_reachable = self.setup.plants.is_empty()
+        let is_reachable = self.setup.given_state.is_empty()
             || self.exact_outlook().is_ok_and(|exact| !exact.has_unsafe_commit());
-        Fates::new(self.present(), facts, is_reachable)
+        Fates::new(self.cluster(), facts, is_reachable)
     }
 }
 
 /// The newest `count` attempts, oldest first.
-pub(crate) fn latest(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<AttemptRow> {
+pub(crate) fn latest_attempts(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<AttemptRow> {
     let clients = &facts.clients;
 
     // An old request can have a recent attempt, so all retried requests are candidates too.
-    let mut numbers: Vec<u64> = clients.newest().take(count).map(|(number, _)| number).collect();
+    let mut numbers: Vec<u64> = clients.newest_first().take(count).map(|(number, _)| number).collect();
     numbers.extend(&clients.retried);
     numbers.sort_unstable();
     numbers.dedup();
@@ -60,7 +60,7 @@ pub(crate) fn latest(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<Atte
         }
     }
 
-    rows.sort_by_key(|row| Reverse(row.attempt.sent));
+    rows.sort_by_key(|row| Reverse(row.attempt.sent_at));
     rows.truncate(count);
     rows.reverse();
 
@@ -74,13 +74,13 @@ pub(crate) fn latest(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<Atte
 
 /// Adds a row for each attempt of a request, without its fate. `number` counts from 0.
 fn add_attempts(rows: &mut Vec<AttemptRow>, number: u64, request: &Request, fates: &Fates<'_>) {
-    let attempts = request.earlier.iter().cloned().chain([request.last_attempt()]);
+    let attempts = request.earlier_attempts.iter().cloned().chain([request.last_attempt()]);
     for (position, attempt) in attempts.enumerate() {
         rows.push(AttemptRow {
             number: number + 1,
-            request: Request { earlier: Vec::new(), ..request.clone() },
+            request: Request { earlier_attempts: Vec::new(), ..request.clone() },
             attempt,
-            is_retried: position < request.earlier.len(),
+            is_retried: position < request.earlier_attempts.len(),
             fate: None,
             chooses_values: fates.chooses_values(),
         });
@@ -94,72 +94,73 @@ impl AttemptRow {
 
     /// Only a read has a mode, which names the way to read.
     pub fn is_read(&self) -> bool {
-        self.request.mode.is_some()
+        self.request.read_mode.is_some()
     }
 
     /// The request as it would be if this attempt were its last.
     pub(super) fn as_request(&self) -> Request {
-        Request { answer: self.attempt.answer.clone(), ..self.request.clone() }
+        Request { status: self.attempt.status.clone(), ..self.request.clone() }
     }
 
     /// The command or the read, as a table shows it.
-    pub fn subject(&self, catalog: &MessageCatalog) -> String {
+    pub fn request_label(&self, catalog: &MessageCatalog) -> String {
         let command = &self.request.command;
         let label = if self.is_read() {
             catalog.fill("fate.read", &[("key", command.into())])
-        } else if labels::configuration(command).is_some() {
+        } else if labels::describe_configuration(command).is_some() {
             catalog.fill("clients.subject", &[("command", command.into())])
         } else {
-            labels::command(command)
+            labels::short_command(command)
         };
         clip(&label, MAX_COMMAND_CHARS).into_owned()
     }
 
     /// What the client knows.
-    pub fn knowledge(&self, catalog: &MessageCatalog) -> String {
-        catalog.format(&self.knowledge_text(catalog))
+    pub fn client_knowledge(&self, catalog: &MessageCatalog) -> String {
+        catalog.format(&self.client_knowledge_text(catalog))
     }
 
     /// The same before it is translated.
-    pub fn knowledge_text(&self, catalog: &MessageCatalog) -> UiText {
-        match &self.attempt.answer {
+    pub fn client_knowledge_text(&self, catalog: &MessageCatalog) -> UiText {
+        match &self.attempt.status {
             // A proposer whose value has lost still replies, with the value that won.
-            Answer::Nothing if self.fate == Some(Fate::NeverCommits) && !self.chooses_values => {
+            RequestStatus::Pending if self.fate == Some(Fate::NeverCommits) && !self.chooses_values => {
                 UiText::plain("fate.no-reply")
             }
-            Answer::Nothing => UiText::plain("fate.waiting"),
-            Answer::Unknown => UiText::plain("fate.no-reply"),
-            Answer::Refused(_) => match super::rejection_summary(&self.as_request()) {
+            RequestStatus::Pending => UiText::plain("fate.waiting"),
+            RequestStatus::Unknown => UiText::plain("fate.no-reply"),
+            RequestStatus::Refused(_) => match super::rejection_summary(&self.as_request()) {
                 Some(summary) if catalog.has(&summary.key) => summary,
                 _ => UiText::plain("clients.refused"),
             },
-            Answer::Told(reply) if self.is_read() => {
-                let value_read = reply.done.held.clone();
-                let key = if self.request.stale { "clients.got-stale" } else { "clients.got" };
+            RequestStatus::Acknowledged(reply) if self.is_read() => {
+                let value_read = reply.result.value.clone();
+                let key = if self.request.is_stale_read { "clients.got-stale" } else { "clients.got" };
                 UiText::plain(key).with("value", value_read)
             }
-            Answer::Told(reply) if self.got_other_value() => {
-                let chosen_value = reply.done.command.clone();
+            RequestStatus::Acknowledged(reply) if self.got_other_value() => {
+                let chosen_value = reply.result.command.clone();
                 UiText::plain("fate.got-other").with("value", chosen_value)
             }
-            Answer::Told(_) => UiText::plain("fate.confirmed"),
+            RequestStatus::Acknowledged(_) => UiText::plain("fate.confirmed"),
         }
     }
 
     /// Whether the client of a Paxos proposer was told that another value is chosen.
     fn got_other_value(&self) -> bool {
-        matches!(self.attempt.answer, Answer::Told(_)) && self.as_request().other_value().is_some()
+        matches!(self.attempt.status, RequestStatus::Acknowledged(_))
+            && self.as_request().other_chosen_value().is_some()
     }
 
     /// What is true, if the client does not know it. Nothing is said about a request that is waiting and may still
     /// succeed.
-    pub fn truth(&self, catalog: &MessageCatalog) -> Option<String> {
-        self.truth_text().map(|text| catalog.format(&text))
+    pub fn actual_outcome(&self, catalog: &MessageCatalog) -> Option<String> {
+        self.actual_outcome_text().map(|text| catalog.format(&text))
     }
 
-    pub(crate) fn truth_text(&self) -> Option<UiText> {
+    pub(crate) fn actual_outcome_text(&self) -> Option<UiText> {
         Some(match self.fate.as_ref()? {
-            Fate::MayCommit if matches!(self.attempt.answer, Answer::Nothing) => return None,
+            Fate::MayCommit if matches!(self.attempt.status, RequestStatus::Pending) => return None,
             Fate::MayCommit if self.chooses_values => UiText::plain("fate.may-be-chosen"),
             Fate::MayCommit => UiText::plain("fate.may-commit"),
             Fate::Committed if self.chooses_values => UiText::plain("fate.chosen"),
@@ -179,15 +180,15 @@ impl AttemptRow {
 
     /// Whether the row is good news, bad news, or an open question for the client.
     pub fn tone(&self) -> Tone {
-        match (&self.attempt.answer, &self.fate) {
-            (_, Some(Fate::NeverCommits)) | (Answer::Refused(_), _) => Tone::Bad,
+        match (&self.attempt.status, &self.fate) {
+            (_, Some(Fate::NeverCommits)) | (RequestStatus::Refused(_), _) => Tone::Bad,
             // A confirmed write has a fate only if the confirmation was wrong.
-            (Answer::Told(_), Some(_)) => Tone::Bad,
-            (Answer::Told(_), None) if self.request.stale => Tone::Bad,
-            (Answer::Told(_), None) if self.got_other_value() => Tone::Pending,
-            (Answer::Told(_), None) => Tone::Good,
-            (Answer::Unknown, _) => Tone::Pending,
-            (Answer::Nothing, _) => Tone::Neutral,
+            (RequestStatus::Acknowledged(_), Some(_)) => Tone::Bad,
+            (RequestStatus::Acknowledged(_), None) if self.request.is_stale_read => Tone::Bad,
+            (RequestStatus::Acknowledged(_), None) if self.got_other_value() => Tone::Pending,
+            (RequestStatus::Acknowledged(_), None) => Tone::Good,
+            (RequestStatus::Unknown, _) => Tone::Pending,
+            (RequestStatus::Pending, _) => Tone::Neutral,
         }
     }
 }

@@ -10,9 +10,9 @@ use super::attempts::{self, AttemptRow};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::overview::Tone;
-use crate::model::{Answer, Facts};
+use crate::model::{Facts, RequestStatus};
 use crate::session::Session;
-use crate::why::Past;
+use crate::why::CausalHistory;
 
 /// The blanks between two columns.
 const GAP: usize = 2;
@@ -48,7 +48,7 @@ impl Session {
         max_width: usize,
         catalog: &MessageCatalog,
     ) -> Vec<TableLine> {
-        let rows = attempts::latest(facts, &self.fates(facts), usize::MAX);
+        let rows = attempts::latest_attempts(facts, &self.fates(facts), usize::MAX);
         let mut lines = if rows.is_empty() {
             wrapped(catalog.get("clients.none"), max_width, Tone::Neutral)
         } else {
@@ -74,7 +74,7 @@ impl Session {
         let mut lines = Vec::new();
         push_cells(&mut lines, &headings, &widths, Tone::Neutral);
 
-        let mut past = Past::new(self.history());
+        let mut past = CausalHistory::new(self.history());
         let indent = " ".repeat(widths[NUMBER] + GAP);
         for (row, cells) in rows.iter().zip(&cells) {
             push_cells(&mut lines, cells, &widths, row.tone());
@@ -93,7 +93,7 @@ impl Session {
 fn rejection_reasons(
     row: &AttemptRow,
     protocol: &str,
-    past: &mut Past<'_>,
+    past: &mut CausalHistory<'_>,
     catalog: &MessageCatalog,
 ) -> Vec<String> {
     let request = row.as_request();
@@ -117,7 +117,7 @@ fn verdict_lines(facts: &Facts, max_width: usize, catalog: &MessageCatalog) -> V
     };
 
     let verdict = catalog.format(&super::verdict(clients));
-    let reason = catalog.format(&super::explained(clients, facts.profile.name));
+    let reason = catalog.format(&super::verdict_explanation(clients, facts.profile.name));
     let source = catalog.get("clients.cite");
     wrapped(&format!("{mark} {verdict} {reason} [{source}]"), max_width, tone)
 }
@@ -141,20 +141,20 @@ fn cells_of(row: &AttemptRow, facts: &Facts, catalog: &MessageCatalog) -> Cells 
     };
 
     // The table has room for the index of a confirmed write.
-    let knowledge = match &row.attempt.answer {
-        Answer::Told(reply) if reply.done.place.is_some() => {
-            catalog.format(&super::answer(&row.request, facts))
+    let knowledge = match &row.attempt.status {
+        RequestStatus::Acknowledged(reply) if reply.result.index.is_some() => {
+            catalog.format(&super::status_text(&row.request, facts))
         }
-        _ => row.knowledge(catalog),
+        _ => row.client_knowledge(catalog),
     };
 
     [
         format!("{mark} {}", row.number),
-        row.subject(catalog),
+        row.request_label(catalog),
         row.node().to_string(),
-        row.attempt.sent.step.to_string(),
+        row.attempt.sent_at.step.to_string(),
         knowledge,
-        row.truth(catalog).unwrap_or_default(),
+        row.actual_outcome(catalog).unwrap_or_default(),
     ]
 }
 

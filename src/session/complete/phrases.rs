@@ -7,13 +7,13 @@ use super::{Completer, Suggestion};
 use crate::catalog::{PROTOCOLS, shown_name};
 use crate::history::MomentId;
 use crate::model::{
-    AnyEnvelope, AnyInFlight, Groups, InjectedBug, MessageId, NodeFacts, NodeId, NodeSet, UiText,
+    AnyEnvelope, AnyInFlight, InjectedBug, MessageId, NodeFacts, NodeId, NodeSet, PartitionGroups, UiText,
 };
 use crate::session::describe;
-use crate::session::show::{VIEWS, shown_view};
-use crate::sim::parse::stored_verb;
-use crate::sim::script::{Address, ScriptCommand, Verb};
-use crate::why::{NonEvent, Place};
+use crate::session::show::{VIEWS, displayed_view_name};
+use crate::sim::parse::canonical_verb;
+use crate::sim::script::{MessageAction, MessageSelector, ScriptCommand};
+use crate::why::{NonEvent, StateLocation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 
@@ -55,7 +55,7 @@ struct Position {
 impl RouteCounter {
     /// Counts the next message, and returns its position.
     fn count(&mut self, message: &dyn AnyEnvelope) -> Position {
-        let seen = self.routes.entry((message.from(), message.to(), message.kind().line)).or_default();
+        let seen = self.routes.entry((message.from(), message.to(), message.kind().script_name)).or_default();
         let is_duplicate = seen.last == Some(message.id());
         seen.count += 1;
         seen.last = Some(message.id());
@@ -72,11 +72,11 @@ impl Completer<'_> {
             return Box::new(self.nodes());
         }
 
-        let verb = stored_verb(verb).unwrap_or_default();
+        let verb = canonical_verb(verb).unwrap_or_default();
         if let Some(candidates) = self.event_candidates(verb) {
             return Box::new(candidates.filter(move |phrase| self.can_happen(verb, phrase)));
         }
-        if let Some(verb) = Verb::named(verb) {
+        if let Some(verb) = MessageAction::from_name(verb) {
             let style = if typed.starts_with('m') { AddressStyle::Number } else { AddressStyle::Route };
             return self.messages(verb, style);
         }
@@ -125,7 +125,7 @@ impl Completer<'_> {
     /// Whether the simulator would accept the event that a verb and a phrase stand for.
     fn can_happen(&self, verb: &str, phrase: &Suggestion) -> bool {
         // Any word will do for the argument that the user has yet to type.
-        let placeholder = if phrase.more { " x" } else { "" };
+        let placeholder = if phrase.needs_more { " x" } else { "" };
         let line = format!("{verb} {}{placeholder}", phrase.text);
 
         let Ok(Some(command)) = self.session.parse(&line) else { return false };
@@ -133,7 +133,7 @@ impl Completer<'_> {
             ScriptCommand::Members(change) => self.session.membership_request(change).ok(),
             _ => self.session.history().event_of(&command).and_then(Result::ok),
         };
-        event.is_some_and(|event| self.session.present().check(&event).is_ok())
+        event.is_some_and(|event| self.session.cluster().check(&event).is_ok())
     }
 
     /// For `force`: each node as the only member of its cluster.
@@ -163,13 +163,14 @@ impl Completer<'_> {
     /// For `again`: each of the newest requests without a reply, at each node. Commands number requests from 1.
     fn retries(&self) -> Choices<'_> {
         Box::new(self.nodes().flat_map(|node| {
-            let unanswered = self.facts.clients.newest().filter(|(_, request)| request.reply().is_none());
+            let unanswered =
+                self.facts.clients.newest_first().filter(|(_, request)| request.reply().is_none());
             unanswered.take(MAX_RECENT).map(move |(number, _)| node.clone().preceded_by(number + 1))
         }))
     }
 
     fn all_nodes_as_members(&self) -> Choices<'_> {
-        let nodes: NodeSet = self.facts.config.all().collect();
+        let nodes: NodeSet = self.facts.config.node_ids().collect();
         Box::new(iter::once(Suggestion::new(nodes.to_string(), UiText::plain("fact.node.members"))))
     }
 
@@ -188,7 +189,7 @@ impl Completer<'_> {
     }
 
     /// The messages that the verb applies to, oldest first. Duplicates share one suggestion.
-    fn messages(&self, verb: Verb, style: AddressStyle) -> Choices<'_> {
+    fn messages(&self, verb: MessageAction, style: AddressStyle) -> Choices<'_> {
         let mut counter = RouteCounter::default();
         let candidates = self.facts.messages.iter().filter(move |in_flight| verb.applies_to(in_flight.held));
 
@@ -199,14 +200,14 @@ impl Completer<'_> {
 
             // A message that is not suggested is counted too, because it still has a position on its route.
             let Position { nth, is_duplicate } = counter.count(message);
-            let is_undeliverable = verb == Verb::Deliver && !self.facts.arrives(from, to);
+            let is_undeliverable = verb == MessageAction::Deliver && !self.facts.can_deliver(from, to);
             if is_duplicate || is_undeliverable {
                 return None;
             }
 
             let address = match style {
-                AddressStyle::Number => Address::Number(message.id()),
-                AddressStyle::Route => Address::Route { from, to, kind: Some(message.kind()), nth },
+                AddressStyle::Number => MessageSelector::Id(message.id()),
+                AddressStyle::Route => MessageSelector::Route { from, to, kind: Some(message.kind()), nth },
             };
             Some(Suggestion::new(address.to_string(), about_message(in_flight)))
         }))
@@ -219,7 +220,7 @@ impl Completer<'_> {
     /// The sender and the receiver of every link.
     fn links(&self) -> impl Iterator<Item = (NodeId, NodeId)> {
         let config = &self.session.setup().config;
-        config.all().flat_map(move |from| config.others(from).map(move |to| (from, to)))
+        config.node_ids().flat_map(move |from| config.others(from).map(move |to| (from, to)))
     }
 
     /// The armed timers of the nodes that are running.
@@ -235,7 +236,7 @@ impl Completer<'_> {
             let about = UiText::plain("complete.timer").with("time", *due);
             let suggestion = Suggestion::new(format!("{} {timer}", node.id), about);
 
-            let choices = self.session.present().choices(timer);
+            let choices = self.session.cluster().timeout_choices(timer);
             if choices.is_empty() {
                 suggestions.push(suggestion);
                 continue;
@@ -259,7 +260,7 @@ impl Completer<'_> {
 
     /// For `slow`: first the slow links, to end their delay, and then every node and link with an example of a delay.
     fn delays(&self) -> Choices<'_> {
-        let slow_links = self.facts.slow.iter().map(|((from, to), _)| format!("{from}>{to}"));
+        let slow_links = self.facts.slow_links.iter().map(|((from, to), _)| format!("{from}>{to}"));
         let restored = slow_links.map(|link| suggest_slow("complete.slow-no-more", link));
 
         let targets = self.nodes().chain(self.links_to_cut()).chain(self.links_to_heal());
@@ -274,8 +275,8 @@ impl Completer<'_> {
             return Box::new(iter::empty());
         }
 
-        Box::new(config.all().map(|node| {
-            let groups = Groups(vec![iter::once(node).collect(), config.others(node).collect()]);
+        Box::new(config.node_ids().map(|node| {
+            let groups = PartitionGroups(vec![iter::once(node).collect(), config.others(node).collect()]);
             Suggestion::new(groups.to_string(), UiText::plain("complete.alone").with("node", node))
         }))
     }
@@ -289,7 +290,7 @@ impl Completer<'_> {
     }
 
     fn is_injected(&self, bug: &'static InjectedBug) -> bool {
-        self.facts.broken.contains(&bug)
+        self.facts.injected_bugs.contains(&bug)
     }
 
     /// The start, the first and last moments of branches, and the most recent moments.
@@ -298,7 +299,7 @@ impl Completer<'_> {
 
         let mut moments: BTreeSet<MomentId> = self.recent_moments().collect();
         moments.insert(0);
-        moments.extend(history.branches().iter().flat_map(|branch| [branch.from, branch.tip]));
+        moments.extend(history.branches().iter().flat_map(|branch| [branch.fork_point, branch.tip]));
         moments.remove(&history.cursor());
         Box::new(moments.into_iter().map(|moment| self.suggest_moment(moment)))
     }
@@ -313,7 +314,7 @@ impl Completer<'_> {
     fn suggest_moment(&self, id: MomentId) -> Suggestion {
         let about = match self.session.history().moment(id) {
             Some(moment) => UiText::plain("complete.moment")
-                .with("line", moment.line.to_string())
+                .with("line", moment.command.to_string())
                 .with("time", moment.time),
             None => UiText::plain("complete.start"),
         };
@@ -339,10 +340,10 @@ impl Completer<'_> {
     fn why_subjects(&self) -> Choices<'_> {
         let mut subjects: Vec<Suggestion> = self.nodes().collect();
 
-        for field in self.facts.profile.questions() {
+        for field in self.facts.profile.why_fields() {
             for node in &self.facts.nodes {
-                let about = Place::Of(node.id, field.whole()).text(Some(node));
-                subjects.push(Suggestion::new(format!("{} {}", field.word, node.id), about));
+                let about = StateLocation::Field(node.id, field.whole()).text(Some(node));
+                subjects.push(Suggestion::new(format!("{} {}", field.why_name, node.id), about));
             }
         }
         for node in &self.facts.nodes {
@@ -354,17 +355,17 @@ impl Completer<'_> {
         }
 
         // Every message in flight can be dropped, so this lists them all.
-        let messages = self.messages(Verb::Drop, AddressStyle::Route);
+        let messages = self.messages(MessageAction::Drop, AddressStyle::Route);
         Box::new(subjects.into_iter().chain(messages).map(|subject| subject.preceded_by("why")))
     }
 
     fn newest_entries(&self, node: &NodeFacts) -> Vec<Suggestion> {
-        let Some(log) = self.facts.profile.log else { return Vec::new() };
+        let Some(log) = self.facts.profile.log_field else { return Vec::new() };
         let last_index = node.read(log.whole()).last_index();
 
         let mut entries = Vec::new();
         for index in (1..=last_index).rev().take(MAX_RECENT) {
-            let about = Place::Of(node.id, log.index(index)).text(Some(node));
+            let about = StateLocation::Field(node.id, log.index(index)).text(Some(node));
             entries.push(Suggestion::new(format!("entry {} {index}", node.id), about));
         }
         entries
@@ -372,7 +373,8 @@ impl Completer<'_> {
 
     /// What `show why-not` can explain. Several nodes can raise the same question, which is listed once.
     fn why_not_questions(&self) -> Choices<'_> {
-        let questions = self.facts.nodes.iter().flat_map(|node| NonEvent::open(&self.facts, Some(node.id)));
+        let questions =
+            self.facts.nodes.iter().flat_map(|node| NonEvent::applicable(&self.facts, Some(node.id)));
         let suggestions = questions
             .map(|question| Suggestion::new(format!("why-not {question}"), question.question_text()));
 
@@ -444,20 +446,21 @@ fn suggest_branch(name: String, last_step: u64) -> Suggestion {
 }
 
 fn suggest_view(name: &'static str) -> Suggestion {
-    let suggestion = Suggestion::new(shown_view(name), UiText::plain(format!("complete.show-{name}")));
+    let suggestion =
+        Suggestion::new(displayed_view_name(name), UiText::plain(format!("complete.show-{name}")));
     if name == "why-not" { suggestion.unfinished() } else { suggestion }
 }
 
 fn about_message(in_flight: &AnyInFlight) -> UiText {
     let key = if in_flight.held { "complete.held" } else { "complete.message" };
-    let contents = describe::contents(in_flight.message());
+    let contents = describe::message_contents(in_flight.message());
     UiText::plain(key).with("message", in_flight.message().id().to_string()).with("contents", contents)
 }
 
 /// The role of a node, with its term or view if it has one.
 fn about_node(node: &NodeFacts) -> UiText {
-    let role = node.status.word;
-    let epoch_name = node.profile.epoch();
+    let role = node.status.role_key;
+    let epoch_name = node.profile.epoch_name();
     if node.status.epoch == 0 || epoch_name.is_empty() {
         return UiText::plain(role);
     }

@@ -9,7 +9,7 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::{Datum, UiText};
 use crate::search::exact::logs::{self, EntryVerdict};
-use crate::search::exact::{ExactOutlook, Finding, Grounds, Move, NO_OP, Value, ValueVerdict, acceptors};
+use crate::search::exact::{ExactOutlook, Grounds, ItemVerdict, Move, NO_OP, Value, ValueVerdict, acceptors};
 
 /// How many settled indexes or slots keep their rows before the first one that is not settled.
 const MAX_SETTLED: u64 = 20;
@@ -19,10 +19,10 @@ const VERDICT_WIDTH: usize = 11;
 const MIN_GAP: usize = 2;
 
 /// The index or slot that a finding is about; 0 in single-decree Paxos.
-fn position(finding: &Finding) -> u64 {
+fn position(finding: &ItemVerdict) -> u64 {
     match finding {
-        Finding::Entry(entry) => entry.index,
-        Finding::Value(value) => value.slot.unwrap_or(0),
+        ItemVerdict::Entry(entry) => entry.index,
+        ItemVerdict::Value(value) => value.slot.unwrap_or(0),
     }
 }
 
@@ -42,7 +42,7 @@ fn last_omitted(outlook: &ExactOutlook) -> Option<u64> {
 }
 
 /// The findings that have a row of their own.
-pub(crate) fn listed(outlook: &ExactOutlook) -> &[Finding] {
+pub(crate) fn listed_verdicts(outlook: &ExactOutlook) -> &[ItemVerdict] {
     let findings = &outlook.findings;
     let Some(last) = last_omitted(outlook) else { return findings };
     let omitted_count = findings.partition_point(|finding| position(finding) <= last);
@@ -50,10 +50,10 @@ pub(crate) fn listed(outlook: &ExactOutlook) -> &[Finding] {
 }
 
 /// The one row for the settled start of a long log.
-pub(crate) fn omitted(outlook: &ExactOutlook) -> Option<UiText> {
+pub(crate) fn omitted_prefix_row(outlook: &ExactOutlook) -> Option<UiText> {
     let key = match outlook.findings.first()? {
-        Finding::Entry(_) => "outlook.first-entries",
-        Finding::Value(_) => "outlook.first-slots",
+        ItemVerdict::Entry(_) => "outlook.first-entries",
+        ItemVerdict::Value(_) => "outlook.first-slots",
     };
     Some(UiText::plain(key).with("last", last_omitted(outlook)?))
 }
@@ -67,10 +67,10 @@ struct Row {
 }
 
 /// The start of a row, which ends with the verdict, and the reason. The start is padded if a reason follows.
-pub(crate) fn row(finding: &Finding, catalog: &MessageCatalog) -> (String, String) {
+pub(crate) fn row(finding: &ItemVerdict, catalog: &MessageCatalog) -> (String, String) {
     let Row { subject, verdict, reason } = match finding {
-        Finding::Entry(entry) => entry_row(entry, catalog),
-        Finding::Value(value) => value_row(value, catalog),
+        ItemVerdict::Entry(entry) => entry_row(entry, catalog),
+        ItemVerdict::Value(value) => value_row(value, catalog),
     };
     let verdict = catalog.get(verdict);
     let start =
@@ -83,8 +83,8 @@ pub(crate) fn row(finding: &Finding, catalog: &MessageCatalog) -> (String, Strin
 /// What the verdicts mean, or why there are none.
 pub(crate) fn footnote(outlook: &ExactOutlook) -> UiText {
     match outlook.findings.first() {
-        Some(Finding::Entry(_)) => UiText::plain("outlook.about-entries"),
-        Some(Finding::Value(_)) => UiText::plain("outlook.about-values"),
+        Some(ItemVerdict::Entry(_)) => UiText::plain("outlook.about-entries"),
+        Some(ItemVerdict::Value(_)) => UiText::plain("outlook.about-values"),
         None => UiText::plain(format!("outlook.empty-{}", outlook.from.profile().name)),
     }
 }
@@ -93,9 +93,9 @@ fn entry_row(entry: &EntryVerdict, catalog: &MessageCatalog) -> Row {
     let subject =
         catalog.fill("outlook.entry", &[("index", entry.index.into()), ("term", entry.term.into())]);
     let (verdict, reason) = match entry.verdict {
-        logs::Verdict::Safe => ("outlook.safe", String::new()),
-        logs::Verdict::AtRisk => ("outlook.at-risk", threat(entry, catalog)),
-        logs::Verdict::Doomed => ("outlook.doomed", catalog.get("outlook.no-winner").into()),
+        logs::EntryStatus::Safe => ("outlook.safe", String::new()),
+        logs::EntryStatus::AtRisk => ("outlook.at-risk", threat(entry, catalog)),
+        logs::EntryStatus::Doomed => ("outlook.doomed", catalog.get("outlook.no-winner").into()),
     };
     Row { subject, verdict, reason }
 }
@@ -160,9 +160,9 @@ fn value_row(finding: &ValueVerdict, catalog: &MessageCatalog) -> Row {
         .with("value", finding.value.as_ref().map(command_or_no_op));
 
     let verdict = match finding.verdict {
-        acceptors::Verdict::Chosen => "outlook.chosen",
-        acceptors::Verdict::Possible => "outlook.possible",
-        acceptors::Verdict::Impossible => "outlook.impossible",
+        acceptors::ValueStatus::Chosen => "outlook.chosen",
+        acceptors::ValueStatus::Possible => "outlook.possible",
+        acceptors::ValueStatus::Impossible => "outlook.impossible",
     };
 
     Row { subject: catalog.format(&subject), verdict, reason: catalog.format(&value_reason(finding)) }

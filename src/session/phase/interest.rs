@@ -2,9 +2,9 @@
 
 use super::rejections::Rejection;
 use super::{Planner, can_any_arrive, has_effect};
-use crate::account::{self, event::Obstacle};
+use crate::account::{self, event::DropCause};
 use crate::catalog;
-use crate::model::overview::{Round, Source};
+use crate::model::overview::{OverviewInput, TrackedRound};
 use crate::model::{Activity, AnyEnvelope, Event, Facts};
 use crate::protocol::news::{is_heartbeat, is_reply};
 use crate::sim::Step;
@@ -26,7 +26,7 @@ pub(super) struct PlayedPhase<'a> {
     /// The state before the phase.
     before: &'a Facts,
     /// The rounds in that state. They are computed on demand, because most phases are heartbeats and do not need them.
-    rounds: OnceCell<Vec<Round>>,
+    rounds: OnceCell<Vec<TrackedRound>>,
     /// Whether any message can arrive after the phase, also computed on demand.
     has_more_arrivals: OnceCell<bool>,
 }
@@ -52,7 +52,7 @@ impl<'a> PlayedPhase<'a> {
 
     /// Whether a learner would notice some of the phase's steps: they have news, or are more than routine traffic.
     fn is_noticed(&self, steps: &[&Step]) -> bool {
-        let has_news = steps.iter().any(|step| account::is_news(step));
+        let has_news = steps.iter().any(|step| account::is_noticeable(step));
         has_news || steps.iter().any(|step| self.is_more_than_routine(step)) || self.outlives_crash(steps)
     }
 
@@ -70,8 +70,8 @@ impl<'a> PlayedPhase<'a> {
         for reply in deliveries.filter_map(|step| step.message()).filter(|message| is_reply(*message)) {
             let request = planner.cause(reply).and_then(|cause| cause.handled);
             if let Some(request) = request.filter(|request| !is_heartbeat(*request)) {
-                let oldest = oldest_requests.entry(reply.to()).or_insert(request.step());
-                *oldest = request.step().min(*oldest);
+                let oldest = oldest_requests.entry(reply.to()).or_insert(request.sent_in_step());
+                *oldest = request.sent_in_step().min(*oldest);
             }
         }
 
@@ -83,13 +83,13 @@ impl<'a> PlayedPhase<'a> {
 
     fn is_more_than_routine(&self, step: &Step) -> bool {
         match (&step.event, step.message()) {
-            (Event::Fire(_, timer, _), _) => {
-                let is_heartbeat = timer.beats;
+            (Event::Timeout(_, timer, _), _) => {
+                let is_heartbeat = timer.is_heartbeat;
                 !is_heartbeat && !step.sent.is_empty()
             }
             (Event::Deliver(_), Some(message)) => has_effect(step) && self.matters_to_round(message),
             // Even the loss of a heartbeat shows what a lossy network does.
-            (Event::Drop(_), _) if Obstacle::of(step) == Some(Obstacle::LossyNetwork) => true,
+            (Event::Drop(_), _) if DropCause::of(step) == Some(DropCause::LossyNetwork) => true,
             (Event::Drop(_), Some(message)) => !self.is_minor_loss(step) && self.matters_to_round(message),
             // Any other event, such as a crash or a request, always counts.
             _ => true,
@@ -98,7 +98,7 @@ impl<'a> PlayedPhase<'a> {
 
     /// Whether a step drops a message that could not arrive while others still can, which is no reason to stop.
     fn is_minor_loss(&self, step: &Step) -> bool {
-        step.lost.is_some()
+        step.loss_reason.is_some()
             && *self.has_more_arrivals.get_or_init(|| can_any_arrive(&self.planner.sim.facts()))
     }
 
@@ -107,13 +107,13 @@ impl<'a> PlayedPhase<'a> {
         if self.planner.is_routine(message) {
             return false;
         }
-        let rounds = self.rounds.get_or_init(|| catalog::overview(&Source::new(self.before)).rounds);
+        let rounds = self.rounds.get_or_init(|| catalog::overview(&OverviewInput::new(self.before)).rounds);
         is_in_open_round(message, rounds)
     }
 }
 
 /// Whether the sender or the receiver of a message has an open round.
-fn is_in_open_round(message: &dyn AnyEnvelope, rounds: &[Round]) -> bool {
+fn is_in_open_round(message: &dyn AnyEnvelope, rounds: &[TrackedRound]) -> bool {
     let ends = [Some(message.from()), Some(message.to())];
-    rounds.iter().any(|round| round.is_open() && ends.contains(&round.node))
+    rounds.iter().any(|round| round.is_open() && ends.contains(&round.owner))
 }

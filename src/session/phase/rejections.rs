@@ -32,9 +32,9 @@ impl Rejection {
 
     /// Those that have been shown often enough since the last timeout. The steps begin with the newest.
     #[cfg(feature = "screen")]
-    pub(crate) fn familiar<'a>(shown: impl Iterator<Item = &'a Step>) -> Vec<Rejection> {
+    pub(crate) fn already_shown<'a>(shown: impl Iterator<Item = &'a Step>) -> Vec<Rejection> {
         let is_traffic = |step: &&Step| match step.event {
-            Event::Fire(_, timer, _) => timer.is_heartbeat(),
+            Event::Timeout(_, timer, _) => timer.is_heartbeat(),
             _ => super::is_arrival(&step.event),
         };
 
@@ -56,23 +56,23 @@ impl Rejection {
 
 /// Whether the step's node keeps its role, its term and what it stores, and answers no client.
 fn is_uneventful(step: &Step) -> bool {
-    let Some((before, after)) = &step.change else { return false };
+    let Some((before, after)) = &step.before_and_after else { return false };
     let mut stored = after.profile.fields.iter().filter(|field| field.is_on_disk());
 
     let has_moved_on = before.activity() != after.activity()
         || before.epoch != after.epoch
-        || before.committed() != after.committed()
+        || before.commit_progress() != after.commit_progress()
         || stored.any(|field| (field.differs)(before.any_state(), after.any_state()));
     !has_moved_on && step.is_correct() && step.acknowledged().is_empty() && !account::has_bug_acted(step)
 }
 
 #[cfg(feature = "screen")]
-impl super::Plan {
+impl super::PhasePlan {
     /// The number of rejections that the plan sends or delivers, if it passes over a familiar one and stops at another.
     pub(crate) fn rejections_at_once(&self, familiar: &[Rejection]) -> Option<usize> {
         let has_familiar =
             |steps: &[Step]| steps.iter().any(|step| Rejection::is_repeated_by(familiar, step));
-        let (passed, last) = self.steps.split_at(self.phase?);
+        let (passed, last) = self.steps.split_at(self.phase_start?);
         if !has_familiar(passed) || !has_familiar(last) {
             return None;
         }

@@ -5,11 +5,11 @@
 
 use super::{STATES_PER_PAUSE, ViewPrinter, ViewSearch, lines};
 use crate::i18n::MessageCatalog;
-use crate::model::{Answer, Datum, Facts, NodeSet, Request, UiText, labels};
-use crate::search::{self, Bounds, Report, Search, SearchEnd};
+use crate::model::{Datum, Facts, NodeSet, Request, RequestStatus, UiText, labels};
+use crate::search::{self, Bounds, Search, SearchEnd, SearchReport};
 use crate::session::{Session, clients};
 use crate::sim::Simulation;
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 use std::sync::Arc;
 
 /// The maximum number of states that the search explores.
@@ -22,14 +22,14 @@ const MAX_TRIAL_EVENTS: usize = 2000;
 impl Session {
     /// Finds out whether anything can still be chosen or committed.
     pub(super) fn search_dead_end(&self) -> ViewSearch {
-        let (from, now) = (self.present().fork(), self.facts());
+        let (from, now) = (self.cluster().fork(), self.facts());
         Box::pin(async move {
-            pause().await;
+            yield_now().await;
             let bounds = Bounds { states: Some(MAX_STATES), ..search::dead_end_bounds_from(&*from) };
             let threads = 1;
             let mut search = Search::dead_end_after_recovery(&*from, &bounds, threads)?;
             while search.advance(STATES_PER_PAUSE)?.end.is_none() {
-                pause().await;
+                yield_now().await;
             }
 
             // Some nodes and requests may finish even in a dead end. A trial run shows which.
@@ -45,15 +45,15 @@ impl Session {
 
 /// Gives an example run that makes progress. If there is none, `later` is the state after the trial run, and this gives
 /// the extent of the search and the pending requests.
-fn describe(report: &Report, now: &Facts, later: Option<&Facts>, catalog: &MessageCatalog) -> String {
+fn describe(report: &SearchReport, now: &Facts, later: Option<&Facts>, catalog: &MessageCatalog) -> String {
     let mut output = vec![report.answer(catalog)];
-    output.extend(report.lines.iter().map(|line| format!("  {line}")));
+    output.extend(report.commands.iter().map(|line| format!("  {line}")));
     let Some(later) = later else { return lines(output) };
 
     output.extend(lasting_doubt(now, later).iter().map(|text| catalog.format(text)));
-    output.push(report.tries(catalog));
+    output.push(report.describe_coverage(catalog));
 
-    for (number, request) in now.clients.newest().rev() {
+    for (number, request) in now.clients.newest_first().rev() {
         if is_unfulfilled(request, now) && !ends_in_trial(request, later.clients.get(number)) {
             output.push(request_line(request, now, catalog));
         }
@@ -63,7 +63,7 @@ fn describe(report: &Report, now: &Facts, later: Option<&Facts>, catalog: &Messa
 
 /// Whether a request has neither got a reply nor taken effect.
 fn is_unfulfilled(request: &Request, facts: &Facts) -> bool {
-    let has_taken_effect = facts.profile.purpose.done;
+    let has_taken_effect = facts.profile.liveness.was_executed;
     request.reply().is_none() && !has_taken_effect(request, facts.safety())
 }
 
@@ -74,32 +74,32 @@ fn ends_in_trial(now: &Request, after_trial: Option<&Request>) -> bool {
 
 /// Describes a request and its answer, with the reason if it was rejected.
 fn request_line(request: &Request, facts: &Facts, catalog: &MessageCatalog) -> String {
-    let mark = match &request.answer {
-        Answer::Nothing => "…",
-        Answer::Unknown => "?",
-        Answer::Refused(_) => "✗",
-        Answer::Told(_) => "✓",
+    let mark = match &request.status {
+        RequestStatus::Pending => "…",
+        RequestStatus::Unknown => "?",
+        RequestStatus::Refused(_) => "✗",
+        RequestStatus::Acknowledged(_) => "✓",
     };
-    let (key, argument_name) = if request.mode.is_some() {
+    let (key, argument_name) = if request.read_mode.is_some() {
         ("clients.line-read", "key")
-    } else if labels::configuration(&request.command).is_some() {
+    } else if labels::describe_configuration(&request.command).is_some() {
         ("clients.line-members", "command")
     } else {
         ("clients.line", "command")
     };
 
-    let sent = &request.asked;
+    let sent = &request.made_at;
     let values = [
         ("node", Datum::from(request.node)),
         (argument_name, (&request.command).into()),
         ("time", sent.time.into()),
         ("step", sent.step.into()),
-        ("answer", catalog.format(&clients::answer(request, facts)).into()),
+        ("answer", catalog.format(&clients::status_text(request, facts)).into()),
     ];
     let mut line = format!("{mark} {}", catalog.fill(key, &values));
 
     if let Some(reply) = request.reply() {
-        let values = [("time", reply.when.time.into()), ("step", reply.when.step.into())];
+        let values = [("time", reply.received_at.time.into()), ("step", reply.received_at.step.into())];
         line += &catalog.fill("clients.line-when", &values);
     }
     if let Some(reason) = clients::refusal(request, facts.profile.name) {
@@ -112,7 +112,7 @@ fn request_line(request: &Request, facts: &Facts, catalog: &MessageCatalog) -> S
 fn after_trial(from: &dyn Simulation, now: u64) -> Facts {
     let mut copy = from.fork();
     for _ in 0..MAX_TRIAL_EVENTS {
-        let Some((event, time)) = copy.next() else { break };
+        let Some((event, time)) = copy.next_event() else { break };
         if time > now + TRIAL_MS {
             break;
         }
@@ -129,7 +129,7 @@ fn lasting_doubt(now: &Facts, later: &Facts) -> Vec<UiText> {
         return Vec::new();
     }
 
-    let is_waiting = now.profile.purpose.waits;
+    let is_waiting = now.profile.liveness.is_waiting;
     let mut finished = NodeSet::default();
     for (node_now, node_later) in now.nodes.iter().zip(&later.nodes) {
         if is_waiting(node_now, now) && !is_waiting(node_later, later) {

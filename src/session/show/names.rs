@@ -30,7 +30,7 @@ const PANE_TITLES: [(&str, &str); 12] = [
 const MAX_WORDS: usize = 3;
 
 /// The word that help and hints use for a view.
-pub(crate) fn shown_view(name: &'static str) -> &'static str {
+pub(crate) fn displayed_view_name(name: &'static str) -> &'static str {
     PREFERRED_ALIASES.into_iter().find(|(_, view)| *view == name).map_or(name, |(shown, _)| shown)
 }
 

@@ -18,7 +18,7 @@ impl Session {
         mut args: CommandWords<'_>,
         catalog: &MessageCatalog,
     ) -> Result<String, Diagnostic> {
-        args.end()?;
+        args.expect_end()?;
         self.check_supports_membership().map_err(Diagnostic::new)?;
 
         let sentences = news::members(&self.facts());
@@ -60,7 +60,7 @@ impl ArmedTimer<'_> {
 /// The syntax and purpose of every command, or of one.
 pub(super) fn help(mut args: CommandWords<'_>, catalog: &MessageCatalog) -> Result<String, Diagnostic> {
     let topic = args.next().map(parse::verb_named).transpose()?;
-    args.end()?;
+    args.expect_end()?;
 
     let mut output = Vec::new();
     for (verb, form) in ALL_FORMS.iter() {

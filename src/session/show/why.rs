@@ -7,12 +7,12 @@
 //! A *reason* is the record of one rule that a step applied, with its arguments.
 
 use super::lines;
-use crate::account::Account;
+use crate::account::StepDescription;
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Diagnostic, FieldPart, MessageId, Reason, Rule, Selector, text::grouped};
 use crate::session::{Session, describe};
 use crate::sim::{Step, parse};
-use crate::why::{CausalLink, Findings, NonEvent, Past, Place, Subject, past};
+use crate::why::{CausalHistory, CausalLink, NonEvent, StateLocation, Subject, WhyAnswer, past};
 use std::collections::BTreeSet;
 
 /// The most causes that an answer lists.
@@ -34,12 +34,12 @@ impl Session {
             return self.show_why_not(remaining, catalog);
         }
 
-        let mut past = Past::new(self.history());
-        let subject_words = args.rest();
-        let current_step = past.here();
+        let mut past = CausalHistory::new(self.history());
+        let subject_words = args.peek_rest();
+        let current_step = past.current_step_number();
         let answer = if !subject_words.text.is_empty() {
-            let subject = Subject::read(args, &self.grammar(), &past)?;
-            subject.answer(&mut past, &self.facts()).map_err(|error| error.at(subject_words.column))?
+            let subject = Subject::parse(args, &self.grammar(), &past)?;
+            subject.answer(&mut past, &self.facts()).map_err(|error| error.at_column(subject_words.column))?
         } else if current_step > 0 {
             Subject::Moment(past.id(current_step)).answer(&mut past, &self.facts())?
         } else {
@@ -54,27 +54,27 @@ impl Session {
         args: parse::CommandWords<'_>,
         catalog: &MessageCatalog,
     ) -> Result<String, Diagnostic> {
-        let mut past = Past::new(self.history());
-        let answer = NonEvent::read(args, &self.grammar())?.answer(&mut past, &self.facts());
+        let mut past = CausalHistory::new(self.history());
+        let answer = NonEvent::parse(args, &self.grammar())?.answer(&mut past, &self.facts());
         Ok(Explainer { past, catalog }.answer(&answer.merged()))
     }
 }
 
 /// Turns the findings about a run into lines of text.
 struct Explainer<'a> {
-    past: Past<'a>,
+    past: CausalHistory<'a>,
     catalog: &'a MessageCatalog,
 }
 
 impl Explainer<'_> {
     /// The sentences of an answer, its events, and the causes of the first of them.
-    fn answer(&mut self, answer: &Findings) -> String {
-        let sentences = &answer.says;
+    fn answer(&mut self, answer: &WhyAnswer) -> String {
+        let sentences = &answer.sentences;
         let mut output: Vec<String> = sentences.iter().map(|text| self.catalog.format(text)).collect();
         output.retain(|sentence| !sentence.is_empty());
 
         // Step 0 is the initial state, which has no event.
-        let steps: Vec<u64> = answer.moments.iter().copied().filter(|number| *number > 0).collect();
+        let steps: Vec<u64> = answer.evidence_steps.iter().copied().filter(|number| *number > 0).collect();
         for number in &steps {
             output.extend(self.event(*number));
         }
@@ -88,14 +88,14 @@ impl Explainer<'_> {
 
     /// An event with the rules that it followed and their sources.
     fn event(&mut self, number: u64) -> Vec<String> {
-        let Some(account) = self.past.account(number) else { return Vec::new() };
-        let step = &account.step;
+        let Some(description) = self.past.description(number) else { return Vec::new() };
+        let step = &description.step;
         let mut output = vec![format!("{number} {}", describe::event(step, self.catalog))];
-        for (text, rule) in account.in_full(self.catalog) {
+        for (text, rule) in description.in_full(self.catalog) {
             output.push(format!("  {}", self.with_source(text, rule, step)));
         }
         for violation in step.violations() {
-            output.push(format!("  {}", describe::broken(violation, self.catalog)));
+            output.push(format!("  {}", describe::violation(violation, self.catalog)));
         }
         output
     }
@@ -106,7 +106,7 @@ impl Explainer<'_> {
         let mut parts = vec![text, describe::citation(rule, self.catalog)];
 
         let mut reasons = step.reasons.iter().filter(|reason| reason.rule.name == rule.name);
-        if let Some(bug) = reasons.find_map(|reason| reason.broken) {
+        if let Some(bug) = reasons.find_map(|reason| reason.bug) {
             parts.push(self.catalog.fill("show.broken", &[("name", bug.name.into())]));
         }
         parts.join(" ")
@@ -141,7 +141,8 @@ impl Explainer<'_> {
 
         let mut output = vec![catalog.fill("why.forth", &[("moment", number.into())])];
         for links in effects.iter().take(MAX_EFFECTS) {
-            let passed_on = describe::together(links.iter().map(|link| passed_value(link, catalog)), catalog);
+            let passed_on =
+                describe::join_with_and(links.iter().map(|link| passed_value(link, catalog)), catalog);
             output.push(self.chain_line(links[0].effect, Role::Effect, passed_on));
         }
         if effects.len() > MAX_EFFECTS {
@@ -157,8 +158,8 @@ impl Explainer<'_> {
             Role::Cause(_) => "why.line",
             Role::Effect => "why.effect",
         };
-        let happened = match self.past.account(number) {
-            Some(account) => self.describe_step(&account, role),
+        let happened = match self.past.description(number) {
+            Some(description) => self.describe_step(&description, role),
             None => self.catalog.get("pane.timeline-start").into(),
         };
 
@@ -167,13 +168,13 @@ impl Explainer<'_> {
     }
 
     /// An event and the reasons that are most relevant to its links.
-    fn describe_step(&self, account: &Account, role: Role<'_>) -> String {
-        let mut sentences = Vec::from_iter(account.event_in_full(self.catalog));
+    fn describe_step(&self, description: &StepDescription, role: Role<'_>) -> String {
+        let mut sentences = Vec::from_iter(description.event_in_full(self.catalog));
         // The account has an action for each reason.
-        for index in main_reasons(account, role) {
-            sentences.extend(account.actions[index].sentences(self.catalog));
+        for index in main_reasons(description, role) {
+            sentences.extend(description.actions[index].sentences(self.catalog));
         }
-        describe::sentences(sentences.into_iter())
+        describe::join_sentences(sentences.into_iter())
     }
 
     /// The values that an event passed on, each once, with the moments that read them.
@@ -186,7 +187,7 @@ impl Explainer<'_> {
             phrases
                 .push(self.catalog.fill("why.for", &[("what", value.into()), ("moments", moments.into())]));
         }
-        describe::together(phrases.into_iter(), self.catalog)
+        describe::join_with_and(phrases.into_iter(), self.catalog)
     }
 }
 
@@ -200,19 +201,19 @@ enum Role<'a> {
 
 /// Names the message or the value that a link passes on.
 fn passed_value(link: &CausalLink, catalog: &MessageCatalog) -> String {
-    catalog.format(&link.what)
+    catalog.format(&link.description)
 }
 
 /// The indexes of the most relevant reasons for an event: one for each link of a cause, or a single one for an effect.
-fn main_reasons(account: &Account, role: Role<'_>) -> BTreeSet<usize> {
-    let step = &account.step;
+fn main_reasons(description: &StepDescription, role: Role<'_>) -> BTreeSet<usize> {
+    let step = &description.step;
     let mut indexes = BTreeSet::new();
     match role {
         Role::Cause(links) => {
             for link in links {
                 let subject = subject_of(link, step);
                 indexes.extend(
-                    setter(account, link, &subject).or_else(|| best_reason(step, &subject, Some(links))),
+                    setter(description, link, &subject).or_else(|| best_reason(step, &subject, Some(links))),
                 );
             }
         }
@@ -227,11 +228,11 @@ fn main_reasons(account: &Account, role: Role<'_>) -> BTreeSet<usize> {
 }
 
 /// The index of the last reason that has set the value which a link passes on, if the account knows of one.
-fn setter(account: &Account, link: &CausalLink, subject: &[(&str, Datum)]) -> Option<usize> {
-    let Some(Place::Of(_, part)) = link.place else { return None };
-    let step = &account.step;
+fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Datum)]) -> Option<usize> {
+    let Some(StateLocation::Field(_, part)) = link.location else { return None };
+    let step = &description.step;
     step.reasons.iter().rposition(|reason| {
-        account.sets(reason.rule, part.field)
+        description.rule_sets_field(reason.rule, part.field)
             && rate_fit(reason, subject).is_on_topic
             && !is_redundant(reason, step)
     })
@@ -249,14 +250,14 @@ fn best_reason(step: &Step, subject: &[(&str, Datum)], links: Option<&[CausalLin
 
 /// Whether a step also followed another rule whose text already says what this reason would.
 fn is_redundant(reason: &Reason, step: &Step) -> bool {
-    let covering_rules = reason.rule.beside;
+    let covering_rules = reason.rule.redundant_beside;
     step.reasons.iter().any(|other| covering_rules.iter().any(|rule| rule.name == other.rule.name))
 }
 
 /// What sets the message or value of a link apart from others of the same event, such as its slot or its receiver.
 /// The names are those that reasons use for their arguments, so that the two can be compared.
 fn subject_of(link: &CausalLink, step: &Step) -> Vec<(&'static str, Datum)> {
-    if let Some(Place::Of(_, FieldPart { of: Selector::Index(index), .. })) = link.place {
+    if let Some(StateLocation::Field(_, FieldPart { selector: Selector::Index(index), .. })) = link.location {
         return vec![("slot", index.into())];
     }
     let Some(message) = step.sent.iter().find(|message| is_about(link, message.id())) else {
@@ -269,7 +270,7 @@ fn subject_of(link: &CausalLink, step: &Step) -> Vec<(&'static str, Datum)> {
 }
 
 fn is_about(link: &CausalLink, message: MessageId) -> bool {
-    link.what.values.contains(&("message", message.to_string().into()))
+    link.description.arguments.contains(&("message", message.to_string().into()))
 }
 
 /// How well a reason fits a subject. The derived order compares the fields from the top, and a greater fit is better.
@@ -284,7 +285,7 @@ struct Fit {
 fn rate_fit(reason: &Reason, subject: &[(&str, Datum)]) -> Fit {
     let mut fit = Fit { is_on_topic: true, shared_values: 0 };
     for (name, value) in subject {
-        let value_in_reason = reason.value(name);
+        let value_in_reason = reason.argument(name);
         let is_identifier = ["slot", "transaction", "peer"].contains(name);
         if value_in_reason == *value {
             fit.shared_values += 1;

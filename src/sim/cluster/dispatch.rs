@@ -4,7 +4,7 @@
 //! flight. Then [`Cluster::perform_event`] does everything else. Both assume that the event is possible.
 
 use super::Cluster;
-use crate::model::{Event, Verb};
+use crate::model::{Event, MessageAction};
 use crate::protocol::{Input, Protocol};
 use crate::sim::Step;
 use crate::sim::network::Envelope;
@@ -14,9 +14,9 @@ impl<P: Protocol> Cluster<P> {
     /// Passes a message to its receiver.
     fn deliver(&mut self, envelope: &Envelope<P::Message>, step: &mut Step) {
         // The message may extend the longest causal chain of its receiver, and that of the cluster.
-        let receiver = self.slot_mut(envelope.to);
-        receiver.depth = receiver.depth.max(envelope.depth);
-        self.depth = self.depth.max(envelope.depth);
+        let receiver = self.host_mut(envelope.to);
+        receiver.causal_depth = receiver.causal_depth.max(envelope.causal_depth);
+        self.depth = self.depth.max(envelope.causal_depth);
 
         let input = Input::Receive { from: envelope.from, message: envelope.body.clone() };
         let out = self.handle_input(envelope.to, Some(envelope), input);
@@ -25,17 +25,19 @@ impl<P: Protocol> Cluster<P> {
 
     /// Applies an event to the messages in flight. Returns the message that it acts on, if any.
     pub(super) fn move_message(&mut self, event: &Event) -> Option<Arc<Envelope<P::Message>>> {
-        let (verb, id) = event.on_message()?;
+        let (verb, id) = event.message_action()?;
         let index = self.network.target_index(verb, id)?;
 
         let envelope = match verb {
             // In a sandbox, a delivered message stays in flight, so that it can arrive again.
-            Verb::Deliver if self.sandbox.is_some() => self.network.in_flight[index].envelope.clone(),
-            Verb::Deliver | Verb::Drop => self.network.take(index),
-            Verb::Duplicate => self.network.duplicate(index, self.config.seed, self.time),
-            Verb::Hold | Verb::Release => {
+            MessageAction::Deliver if self.sandbox.is_some() => {
+                self.network.in_flight[index].envelope.clone()
+            }
+            MessageAction::Deliver | MessageAction::Drop => self.network.take(index),
+            MessageAction::Duplicate => self.network.duplicate(index, self.config.seed, self.time),
+            MessageAction::Hold | MessageAction::Release => {
                 let flight = &mut self.network.in_flight[index];
-                flight.held = verb == Verb::Hold;
+                flight.held = verb == MessageAction::Hold;
                 flight.envelope.clone()
             }
         };
@@ -55,43 +57,43 @@ impl<P: Protocol> Cluster<P> {
                     self.deliver(envelope, step);
                 }
             }
-            Event::Fire(node, timer, choice) => {
-                self.slot_mut(*node).disarm(timer);
+            Event::Timeout(node, timer, choice) => {
+                self.host_mut(*node).disarm(timer);
                 let out = self.handle_input(*node, None, Input::Timeout(timer, *choice));
                 self.apply_effects(None, out, step);
             }
-            Event::Request(node, _) | Event::Read(node, ..) | Event::Again(_, node) => {
+            Event::Request(node, _) | Event::Read(node, ..) | Event::Retry(_, node) => {
                 self.handle_client_event(*node, event, step);
             }
-            Event::Turn(node) => {
+            Event::SpontaneousStep(node) => {
                 // No handler runs, because the recording supplies the whole step.
                 let out = self.run_node(*node, None, |_, _| {});
                 self.apply_effects(None, out, step);
             }
-            Event::Order(node, command) => {
+            Event::Admin(node, command) => {
                 let out = self.run_node(*node, None, |node, out| {
                     // `check` has already verified that the node accepts the command.
-                    let _ = node.order(*command, out);
+                    let _ = node.handle_admin(*command, out);
                 });
                 self.apply_effects(None, out, step);
             }
             Event::Crash(node) => self.crash(*node, step),
             Event::Restart(node) => self.restart(*node, step),
-            Event::Wipe(node) => self.replace_disk(*node, P::Durable::default()),
+            Event::Wipe(node) => self.replace_disk(*node, P::Disk::default()),
             Event::Restore(node, backup) => {
                 let disk = backup.disk.downcast_ref().cloned().unwrap_or_default();
                 self.replace_disk(*node, disk);
             }
-            Event::Pause(node) => self.slot_mut(*node).paused = Some(self.time),
+            Event::Pause(node) => self.host_mut(*node).paused_at = Some(self.time),
             Event::Resume(node) => self.resume(*node),
             Event::Cut(link) => self.network.cut(*link),
             Event::Partition(groups) => self.network.partition(groups, self.config.nodes),
             Event::Heal(link) => self.network.heal(*link),
-            Event::Slow(ends, range) => self.network.slow(*ends, self.config.nodes, *range),
-            Event::Loss(percent) => self.network.set_loss(*percent),
-            Event::Timeouts(node, range) => self.set_timeout_range(*node, *range),
-            Event::Break(bug) => self.bugs.set(bug, true),
-            Event::Mend(bug) => self.bugs.set(bug, false),
+            Event::SetLatency(ends, range) => self.network.override_latency(*ends, self.config.nodes, *range),
+            Event::SetLoss(percent) => self.network.set_loss(*percent),
+            Event::SetTimeouts(node, range) => self.set_timeout_range(*node, *range),
+            Event::InjectBug(bug) => self.bugs.set(bug, true),
+            Event::FixBug(bug) => self.bugs.set(bug, false),
             // These only move a message.
             Event::Drop(_) | Event::Duplicate(_) | Event::Hold(_) | Event::Release(_) => {}
         }

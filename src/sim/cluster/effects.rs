@@ -23,13 +23,13 @@ impl<P: Protocol> Cluster<P> {
     ) -> Effects<P> {
         let mut out = Effects::new(id, cause.map(|envelope| envelope.from), self.world());
         // A node whose disk can be read from its state need not copy it into its effects.
-        out.wants_disk = P::DISK_OF.is_none();
+        out.needs_persist_effects = P::DISK_READER.is_none();
 
         match self.recording.clone() {
-            None => handler(Arc::make_mut(&mut self.slot_mut(id).node), &mut out),
+            None => handler(Arc::make_mut(&mut self.host_mut(id).node), &mut out),
             Some(recording) => {
                 // The handler runs on a copy, because the recording also needs the old state.
-                let mut node = P::clone(&self.slot(id).node);
+                let mut node = P::clone(&self.host(id).node);
                 handler(&mut node, &mut out);
                 self.follow_recording(&*recording, id, cause, node, &mut out);
             }
@@ -47,17 +47,13 @@ impl<P: Protocol> Cluster<P> {
         out: &mut Effects<P>,
     ) {
         let nodes = &self.nodes;
-        let past = KnownPast { node: &|id| &*nodes[id.index()].node, ledger: &self.safety };
+        let past = KnownPast { node: &|id| &*nodes[id.index()].node, safety: &self.safety };
         let received = cause.map(|envelope| &envelope.body);
-        let step = RecordedStep {
-            number: self.step,
-            got: received,
-            before: &*self.slot(id).node,
-            past: Some(&past),
-        };
-        recording.correct_among(step, &mut node, out);
+        let step =
+            RecordedStep { number: self.step, received, before: &*self.host(id).node, past: Some(&past) };
+        recording.adopt_recorded_state_with_past(step, &mut node, out);
 
-        self.slot_mut(id).node = node.into();
+        self.host_mut(id).node = node.into();
     }
 
     /// Executes a node's effects in order, and notes them in `step`. `cause` is the message that the node handled.
@@ -65,32 +61,32 @@ impl<P: Protocol> Cluster<P> {
         let id = out.node;
         let config = self.config;
 
-        for effect in out.all {
+        for effect in out.list {
             let now = self.time;
-            self.slot_mut(id).apply_timer_effect(&effect, &config, now);
+            self.host_mut(id).apply_timer_effect(&effect, &config, now);
             match effect {
                 Effect::Persist(disk) => self.persist(id, disk),
                 Effect::Send { to, message } => {
                     let envelope = self.send(id, to, message, cause);
                     step.sent.push(envelope);
                 }
-                Effect::Answer(request, result) => self.answer_read(history_number(request), result),
-                Effect::Settle(request, ticket) => {
+                Effect::ReplyToRead(request, result) => self.answer_read(history_number(request), result),
+                Effect::ResolveRequest(request, ticket) => {
                     self.record_admission(id, history_number(request), ticket, step)
                 }
                 Effect::Reply(ticket, result) => self.reply_to_client(id, ticket, result, step),
-                Effect::Abandon => self.abandon_requests(id),
+                Effect::AbandonRequests => self.abandon_requests(id),
                 Effect::Because(reason) => self.record_reason(reason, step),
                 // Timers were handled above, and `handle_client_event` reads the ticket.
-                Effect::Arm(_) | Effect::ArmFor(..) | Effect::Disarm(_) | Effect::Take(_) => {}
+                Effect::Arm(_) | Effect::ArmFor(..) | Effect::Disarm(_) | Effect::AcceptRequest(_) => {}
             }
         }
     }
 
-    /// Writes to a node's disk. With [`Protocol::DISK_OF`], the disk is read from the node instead when it is needed.
-    fn persist(&mut self, id: NodeId, disk: P::Durable) {
-        if P::DISK_OF.is_none() {
-            self.slot_mut(id).disk = disk;
+    /// Writes to a node's disk. With [`Protocol::DISK_READER`], the disk is read from the node instead when it is needed.
+    fn persist(&mut self, id: NodeId, disk: P::Disk) {
+        if P::DISK_READER.is_none() {
+            self.host_mut(id).disk = disk;
         }
     }
 
@@ -102,7 +98,7 @@ impl<P: Protocol> Cluster<P> {
         message: P::Message,
         cause: Option<MessageId>,
     ) -> Arc<Envelope<P::Message>> {
-        let causal_chain = (cause, self.slot(from).depth);
+        let causal_chain = (cause, self.host(from).causal_depth);
         let sent_at = (self.step, self.time);
         self.network.send((from, to), message, causal_chain, sent_at, self.config.seed)
     }
@@ -110,17 +106,17 @@ impl<P: Protocol> Cluster<P> {
     /// Gives the client of the read with this number its result.
     fn answer_read(&mut self, number: u64, result: ReadResult) {
         let now = self.now();
-        Arc::make_mut(&mut self.clients).answer(number, result, now);
+        Arc::make_mut(&mut self.clients).record_read_reply(number, result, now);
     }
 
     /// Acknowledges a command to the client that holds this ticket.
     fn reply_to_client(&mut self, id: NodeId, ticket: Ticket, result: CommandResult, step: &mut Step) {
         self.safety.record_acknowledgment(&result.command);
-        let log_index = result.place;
+        let log_index = result.index;
         step.add_acknowledgment(result.command.clone(), log_index);
 
         let was_requested = self.safety.was_requested(&result.command);
-        let reply = ClientReply { done: result, when: self.now() };
+        let reply = ClientReply { result, received_at: self.now() };
         Arc::make_mut(&mut self.clients).record_reply(id, ticket, reply, was_requested);
     }
 
@@ -136,14 +132,14 @@ impl<P: Protocol> Cluster<P> {
 
     /// Records a rule that a node applied. If the injected bugs are secret, a violated rule is not revealed.
     fn record_reason(&mut self, reason: Reason, step: &mut Step) {
-        if self.config.secret && reason.bug().is_some() {
+        if self.config.hides_bugs && reason.bug().is_some() {
             let is_crash_or_restart = matches!(step.event, Event::Crash(_) | Event::Restart(_));
             step.reasons.extend(reason.redacted(is_crash_or_restart));
             return;
         }
 
         if let Some(index) = P::PROFILE.rule_index(reason.rule) {
-            self.safety.rules |= 1 << index;
+            self.safety.applied_rules |= 1 << index;
         }
         self.last_rules.push(reason.rule);
         step.reasons.push(reason);

@@ -4,7 +4,7 @@
 //! timer is not armed.
 
 use super::Cluster;
-use crate::model::{AdminCommand, Event, MessageId, NodeId, Timer, UiText, Verb};
+use crate::model::{AdminCommand, Event, MessageAction, MessageId, NodeId, Timer, UiText};
 use crate::protocol::{Effects, Protocol};
 use crate::sim::network::{Envelope, InFlight};
 use crate::sim::script::resolve::hold_error_key;
@@ -21,19 +21,19 @@ enum NodeState {
 impl<P: Protocol> Cluster<P> {
     /// Whether an external program runs this node.
     pub(super) fn is_external(&self, id: NodeId) -> bool {
-        self.program.as_ref().is_some_and(|program| program.runs(id))
+        self.program.as_ref().is_some_and(|program| program.runs_node(id))
     }
 
     /// Whether a message must wait because it is held or its receiver is paused.
     pub(super) fn is_delayed(&self, flight: &InFlight<P::Message>) -> bool {
-        flight.held || self.slot(flight.envelope.to).paused.is_some()
+        flight.held || self.host(flight.envelope.to).paused_at.is_some()
     }
 
     /// Why a message cannot be delivered, if it cannot.
     pub(super) fn delivery_blocker(&self, from: NodeId, to: NodeId) -> Option<Refusal> {
-        if !self.slot(to).up {
+        if !self.host(to).up {
             Some(UiText::plain("refusal.down").with("node", to))
-        } else if self.slot(to).paused.is_some() {
+        } else if self.host(to).paused_at.is_some() {
             Some(UiText::plain("refusal.paused").with("node", to))
         } else if self.network.is_cut(from, to) {
             Some(UiText::plain("refusal.cut").with("from", from).with("to", to))
@@ -47,7 +47,7 @@ impl<P: Protocol> Cluster<P> {
         let Event::Drop(id) = *event else { return None };
         let Envelope { from, to, .. } = *self.network.first_copy(id)?.envelope;
 
-        if !self.slot(to).up {
+        if !self.host(to).up {
             Some(UiText::plain(crate::sim::RECEIVER_DOWN).with("node", to))
         } else if self.network.is_cut(from, to) {
             Some(UiText::plain("event.lost-cut").with("from", from).with("to", to))
@@ -63,11 +63,12 @@ impl<P: Protocol> Cluster<P> {
         if let Some(unknown) = event.nodes().iter().find(|node| node.number() > self.config.nodes) {
             return Err(UiText::plain("refusal.no-node").with("node", unknown));
         }
-        if let Some((verb, id)) = event.on_message() {
+        if let Some((verb, id)) = event.message_action() {
             return self.check_message_event(verb, id);
         }
-        if let Event::Request(node, _) | Event::Again(_, node) | Event::Order(node, AdminCommand::Ballot(_)) =
-            event
+        if let Event::Request(node, _)
+        | Event::Retry(_, node)
+        | Event::Admin(node, AdminCommand::SetNextRound(_)) = event
         {
             self.config.check_proposer(*node)?;
         }
@@ -76,14 +77,14 @@ impl<P: Protocol> Cluster<P> {
         }
 
         match event {
-            Event::Break(bug) | Event::Mend(bug) if P::PROFILE.bug(bug.name).is_none() => {
+            Event::InjectBug(bug) | Event::FixBug(bug) if P::PROFILE.bug(bug.name).is_none() => {
                 Err(UiText::plain("refusal.no-bug").with("name", bug.name))
             }
-            Event::Turn(_) => Err(UiText::plain("refusal.not-recorded")),
+            Event::SpontaneousStep(_) => Err(UiText::plain("refusal.not-recorded")),
             Event::Read(node, _, mode) => self.check_read(*node, mode),
-            Event::Again(number, node) => self.check_retry(*number, *node),
-            Event::Order(node, command) => self.check_admin_command(*node, *command),
-            Event::Fire(node, timer, choice) => self.check_timeout(*node, timer, *choice),
+            Event::Retry(number, node) => self.check_retry(*number, *node),
+            Event::Admin(node, command) => self.check_admin_command(*node, *command),
+            Event::Timeout(node, timer, choice) => self.check_timeout(*node, timer, *choice),
             _ => Ok(()),
         }
     }
@@ -92,11 +93,13 @@ impl<P: Protocol> Cluster<P> {
     fn check_node_state(&self, event: &Event, node: NodeId) -> Result<(), Refusal> {
         use NodeState::{Down, Paused, Running};
 
-        let changes_disk =
-            matches!(event, Event::Wipe(_) | Event::Restore(..) | Event::Order(_, AdminCommand::Force(_)));
+        let changes_disk = matches!(
+            event,
+            Event::Wipe(_) | Event::Restore(..) | Event::Admin(_, AdminCommand::ForceMembers(_))
+        );
 
         let refusal_key = match (event, self.node_state(node)) {
-            (Event::Turn(_) | Event::Timeouts(..), _) => None,
+            (Event::SpontaneousStep(_) | Event::SetTimeouts(..), _) => None,
 
             (Event::Crash(_), Running | Paused) => None,
 
@@ -124,10 +127,10 @@ impl<P: Protocol> Cluster<P> {
     }
 
     fn node_state(&self, node: NodeId) -> NodeState {
-        let slot = self.slot(node);
-        if !slot.up {
+        let host = self.host(node);
+        if !host.up {
             NodeState::Down
-        } else if slot.paused.is_some() {
+        } else if host.paused_at.is_some() {
             NodeState::Paused
         } else {
             NodeState::Running
@@ -135,7 +138,7 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Checks that a message is in flight and that the verb applies to it.
-    fn check_message_event(&self, verb: Verb, id: MessageId) -> Result<(), Refusal> {
+    fn check_message_event(&self, verb: MessageAction, id: MessageId) -> Result<(), Refusal> {
         let Some(index) = self.network.target_index(verb, id) else {
             // If the message exists, the verb does not apply because the message is held, or is not.
             let key = match self.network.first_copy(id) {
@@ -146,7 +149,7 @@ impl<P: Protocol> Cluster<P> {
         };
 
         let envelope = &self.network.in_flight[index].envelope;
-        if verb == Verb::Deliver
+        if verb == MessageAction::Deliver
             && let Some(refusal) = self.delivery_blocker(envelope.from, envelope.to)
         {
             return Err(refusal);
@@ -156,7 +159,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Checks that a node supports a read mode. One that an external program runs supports only local reads.
     fn check_read(&self, node: NodeId, mode: &'static str) -> Result<(), Refusal> {
-        if !P::PROFILE.reads.contains(&mode) {
+        if !P::PROFILE.read_modes.contains(&mode) {
             return Err(UiText::plain("refusal.no-reads").with("mode", mode));
         }
         if mode != "local" && self.is_external(node) {
@@ -171,8 +174,8 @@ impl<P: Protocol> Cluster<P> {
             return Err(UiText::plain("written.no-orders").with("node", node));
         }
 
-        let mut copy = P::clone(&self.slot(node).node);
-        copy.order(command, &mut Effects::new(node, None, self.world()))
+        let mut copy = P::clone(&self.host(node).node);
+        copy.handle_admin(command, &mut Effects::new(node, None, self.world()))
     }
 
     /// Checks that the request with this number, from 1, exists and is unanswered, and that the node accepts retries.
@@ -199,11 +202,11 @@ impl<P: Protocol> Cluster<P> {
         timer: &'static Timer,
         choice: Option<NodeId>,
     ) -> Result<(), Refusal> {
-        if !self.slot(node).is_armed(timer) {
+        if !self.host(node).is_armed(timer) {
             return Err(timer_refusal("refusal.not-armed", node, timer));
         }
 
-        let choices = self.choices(timer);
+        let choices = self.timeout_choices(timer);
         if let Some(choice) = choice
             && !choices.contains(choice)
         {

@@ -78,7 +78,7 @@ impl<P: Protocol> Cluster<P> {
 
         // 2. Replace that with what the program did, and explain any difference.
         let received = cause.map(|envelope| &envelope.body);
-        response.step.correct((STEP_NUMBER, received), &self.slot(id).node, &mut node, &mut out);
+        response.step.adopt_recorded_state((STEP_NUMBER, received), &self.host(id).node, &mut node, &mut out);
         if let Some(built_in) = built_in
             && let Some(adapter) = self.adapter
         {
@@ -89,9 +89,9 @@ impl<P: Protocol> Cluster<P> {
         let messages = external::sent_by(&out).zip(&response.sent);
         self.network.attach_to_next(messages.map(|((_, message), json)| extra_fields(json, message)));
 
-        let slot = self.slot_mut(id);
-        slot.node = Arc::new(node);
-        slot.restart_handler = response.restart_handler;
+        let host = self.host_mut(id);
+        host.node = Arc::new(node);
+        host.program_disk = response.program_disk;
         out
     }
 
@@ -102,13 +102,13 @@ impl<P: Protocol> Cluster<P> {
         cause: Option<&Envelope<P::Message>>,
         stimulus: &Stimulus<P>,
     ) -> (P, Effects<P>) {
-        let world = World { broken: BugSet::default(), ..self.world() };
+        let world = World { injected_bugs: BugSet::default(), ..self.world() };
         let Stimulus::Input(input) = stimulus else { return self.boot_copy(id, world) };
 
         let mut out = Effects::new(id, cause.map(|envelope| envelope.from), world);
-        out.explains = self.sandbox.is_none();
+        out.records_explanations = self.sandbox.is_none();
 
-        let mut node = P::clone(&self.slot(id).node);
+        let mut node = P::clone(&self.host(id).node);
         node.step(input.clone(), &mut out);
         (node, out)
     }
@@ -116,14 +116,14 @@ impl<P: Protocol> Cluster<P> {
     /// The node that the protocol would start from a node's disk, and its first effects.
     fn boot_copy(&self, id: NodeId, world: World) -> (P, Effects<P>) {
         let mut out = Effects::new(id, None, world);
-        let node = P::boot(id, self.slot(id).read_disk(), &mut out);
+        let node = P::boot(id, self.host(id).read_disk(), &mut out);
         (node, out)
     }
 
     /// Drops what a program has said about a node's disk, because something else has written to it since.
     pub(super) fn rely_on_own_disk(&mut self, id: NodeId) {
-        if self.slot(id).restart_handler.is_some() {
-            self.slot_mut(id).restart_handler = Some(Default::default());
+        if self.host(id).program_disk.is_some() {
+            self.host_mut(id).program_disk = Some(Default::default());
         }
     }
 
@@ -139,7 +139,7 @@ impl<P: Protocol> Cluster<P> {
 
         let request =
             self.remove_announced(id, cause, stimulus).or_else(|| self.build_request(id, cause, stimulus))?;
-        let response = match program.answer(id, &request) {
+        let response = match program.run_step(id, &request) {
             Ok(response) => response,
             Err(error) => return Some(Err(Diagnostic::new(error))),
         };
@@ -150,13 +150,15 @@ impl<P: Protocol> Cluster<P> {
             cause.is_some_and(|envelope| self.network.extra_fields.contains_key(&envelope.id));
         if self.sandbox.is_some() && !has_extra_fields {
             let nodes = NodeSet::full(self.config.nodes);
-            if let Some(parsed) = (adapter.read_standard)(&response, &self.slot(id).node, stimulus, nodes) {
+            if let Some(parsed) =
+                (adapter.read_standard_answer)(&response, &self.host(id).node, stimulus, nodes)
+            {
                 return Some(Ok(parsed));
             }
         }
 
         let request = serde_json::from_str(&request).ok()?;
-        adapter.answer(&request, &response).transpose()
+        adapter.parse_answer(&request, &response).transpose()
     }
 }
 
@@ -174,7 +176,7 @@ fn extra_fields(json: &Value, message: &impl Message) -> Option<Arc<str>> {
 fn report_failure<P: Protocol>(error: Diagnostic, stimulus: &Stimulus<P>, out: &mut Effects<P>) {
     // The node still needs its timers. So the effects of a restart are kept, and a timer that has fired is armed again.
     if let Stimulus::Input(input) = stimulus {
-        out.all.retain(|effect| matches!(effect, Effect::Because(_)));
+        out.list.retain(|effect| matches!(effect, Effect::Because(_)));
         if let Input::Timeout(timer, _) = input {
             out.arm(timer);
         }
@@ -186,6 +188,6 @@ fn report_failure<P: Protocol>(error: Diagnostic, stimulus: &Stimulus<P>, out: &
         Cow::Borrowed(key) => key,
         Cow::Owned(_) => "written.no-answer",
     };
-    let violation = external::violation(out.node, external::main_rule(out), key, &message.values);
-    external::blame(violation, out);
+    let violation = external::violation(out.node, external::main_rule(out), key, &message.arguments);
+    external::put_mismatch_first(violation, out);
 }

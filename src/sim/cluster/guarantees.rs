@@ -1,10 +1,10 @@
 //! Checks the protocol's guarantees after each step.
 //!
-//! A step changes at most one node. That [`Change`] is first added to the safety history, and each guarantee then
+//! A step changes at most one node. That [`NodeChange`] is first added to the safety history, and each guarantee then
 //! judges it against that history.
 
 use super::Cluster;
-use crate::model::{Change, Event, Guarantee, NodeFacts, Violation, safety};
+use crate::model::{Event, Guarantee, NodeChange, NodeFacts, Violation, safety};
 use crate::protocol::Protocol;
 use crate::sim::Step;
 use std::borrow::Cow;
@@ -13,7 +13,7 @@ use std::cell::Cell;
 impl<P: Protocol> Cluster<P> {
     /// Notes in `step` how its node has changed since `before`, and which guarantees that violates.
     pub(super) fn record_change(&mut self, before: NodeFacts, step: &mut Step) {
-        let after = self.slot(before.id).facts();
+        let after = self.host(before.id).facts();
         let violations = if step.is_inconclusive() {
             // A recorded step that seems to break a rule may only follow a restart that the trace omits. The node gets
             // the benefit of the doubt, and is judged as if it had been down.
@@ -23,7 +23,7 @@ impl<P: Protocol> Cluster<P> {
             self.check_guarantees(Some(&step.event), &before, &after)
         };
         step.set_violations(violations);
-        step.change = Some((before, after));
+        step.before_and_after = Some((before, after));
     }
 
     /// Adds a node's change to the safety history. Returns the guarantees that it is the first to violate.
@@ -37,13 +37,13 @@ impl<P: Protocol> Cluster<P> {
         let read_other_nodes = Cell::new(false);
         let others = || {
             read_other_nodes.set(true);
-            self.nodes.iter().filter(|slot| slot.id != after.id).map(|slot| slot.facts()).collect()
+            self.nodes.iter().filter(|host| host.id != after.id).map(|host| host.facts()).collect()
         };
-        let change = Change { event, quorum: self.config.quorum(), before, after, others: &others };
+        let change = NodeChange { event, quorum: self.config.quorum(), before, after, others: &others };
 
-        (P::PROFILE.record)(&mut self.safety, &change);
+        (P::PROFILE.record_change)(&mut self.safety, &change);
         let guarantees = self.checkable_guarantees();
-        let violations = safety::judge(&guarantees, &change, &mut self.safety, self.step);
+        let violations = safety::check_guarantees(&guarantees, &change, &mut self.safety, self.step);
 
         self.read_other_nodes = read_other_nodes.get();
         violations
@@ -55,9 +55,9 @@ impl<P: Protocol> Cluster<P> {
         let Some(recording) = &self.recording else { return Cow::Borrowed(guarantees) };
 
         // Usually all of them can be checked, and the list need not be copied.
-        if guarantees.iter().all(|guarantee| recording.can_judge(guarantee.id)) {
+        if guarantees.iter().all(|guarantee| recording.can_check(guarantee.id)) {
             return Cow::Borrowed(guarantees);
         }
-        guarantees.iter().copied().filter(|guarantee| recording.can_judge(guarantee.id)).collect()
+        guarantees.iter().copied().filter(|guarantee| recording.can_check(guarantee.id)).collect()
     }
 }

@@ -4,7 +4,7 @@
 //! mistake. The persistent fields, such as `term`, are written to the disks first. Then each node boots from its
 //! disk, as it would after a crash, and its volatile fields, such as `role`, are set.
 
-use super::nodes::{START_TIME, Slot};
+use super::nodes::{Host, START_TIME};
 use super::{Cluster, InitialFields};
 use crate::model::{BugSet, Config, Diagnostic, NodeId, NodeSet, SafetyHistory};
 use crate::protocol::{self, Effect, Effects, PlantError, Protocol, World};
@@ -44,9 +44,14 @@ impl<P: Protocol> Cluster<P> {
         initial_state: &[(NodeId, InitialFields)],
     ) -> Result<Self, Diagnostic> {
         let disks = initial_disks::<P>(&config, initial_state)?;
-        let world =
-            World { config, broken: bugs, live: NodeSet::full(config.nodes), now: START_TIME, begun: false };
-        let nodes = config.all().zip(disks).map(|(id, disk)| Arc::new(Slot::new(id, disk, world)));
+        let world = World {
+            config,
+            injected_bugs: bugs,
+            live: NodeSet::full(config.nodes),
+            now: START_TIME,
+            has_run_begun: false,
+        };
+        let nodes = config.node_ids().zip(disks).map(|(id, disk)| Arc::new(Host::new(id, disk, world)));
 
         let mut cluster = Cluster {
             config,
@@ -64,7 +69,7 @@ impl<P: Protocol> Cluster<P> {
             recording: None,
             program: None,
             sandbox: None,
-            adapter: P::WRITTEN,
+            adapter: P::EXTERNAL_SERVER,
         };
         for (node, fields) in initial_state {
             cluster.set_volatile_fields(*node, fields)?;
@@ -90,7 +95,7 @@ impl<P: Protocol> Cluster<P> {
             } else {
                 self.set_volatile_field(node, field, value)
             };
-            result.map_err(|error| plant_diagnostic(error, node, field, value).at(*column))?;
+            result.map_err(|error| plant_diagnostic(error, node, field, value).at_column(*column))?;
         }
         Ok(())
     }
@@ -98,13 +103,13 @@ impl<P: Protocol> Cluster<P> {
     /// Applies `up=yes` or `up=no` to a node.
     fn set_up_or_down(&mut self, id: NodeId, value: &str) -> Result<(), PlantError> {
         let world = self.world();
-        let slot = self.slot_mut(id);
+        let host = self.host_mut(id);
         match value {
-            "yes" => slot.up = true,
+            "yes" => host.up = true,
             "no" => {
-                slot.up = false;
-                slot.node = Arc::new(P::boot(id, slot.read_disk(), &mut Effects::new(id, None, world)));
-                slot.disarm_timers();
+                host.up = false;
+                host.node = Arc::new(P::boot(id, host.read_disk(), &mut Effects::new(id, None, world)));
+                host.disarm_timers();
             }
             _ => return Err(PlantError::BadValue("up=no")),
         }
@@ -115,13 +120,13 @@ impl<P: Protocol> Cluster<P> {
     fn set_volatile_field(&mut self, id: NodeId, field: &str, value: &str) -> Result<(), PlantError> {
         let config = self.config;
         let mut out = Effects::new(id, None, self.world());
-        let slot = self.slot_mut(id);
-        Arc::make_mut(&mut slot.node).plant_memory(field, value, &mut out)?;
+        let host = self.host_mut(id);
+        Arc::make_mut(&mut host.node).plant_memory(field, value, &mut out)?;
 
-        for effect in out.all {
-            slot.apply_timer_effect(&effect, &config, START_TIME);
+        for effect in out.list {
+            host.apply_timer_effect(&effect, &config, START_TIME);
             if let Effect::Persist(disk) = effect {
-                slot.disk = disk;
+                host.disk = disk;
             }
         }
         Ok(())
@@ -130,8 +135,8 @@ impl<P: Protocol> Cluster<P> {
     /// Records a node's initial state in the safety history and checks the guarantees, as if a new node had reached
     /// that state in one step.
     fn check_initial_state(&mut self, id: NodeId, world: World) {
-        let new_node = P::boot(id, P::Durable::default(), &mut Effects::new(id, None, world));
-        let after = self.slot(id).facts();
+        let new_node = P::boot(id, P::Disk::default(), &mut Effects::new(id, None, world));
+        let after = self.host(id).facts();
         let is_up = true;
         let before = protocol::facts(id, is_up, after.timers.clone(), new_node.into());
         self.check_guarantees(None, &before, &after);
@@ -140,20 +145,20 @@ impl<P: Protocol> Cluster<P> {
 
 /// Whether a field of a `plant` command is written to the disk.
 fn is_persistent<P: Protocol>(field: &str) -> bool {
-    field != UP && !P::IN_MEMORY.contains(&field)
+    field != UP && !P::PLANTABLE_MEMORY_FIELDS.contains(&field)
 }
 
 /// Returns the disk of each node, with the persistent fields of the initial state written to it.
 fn initial_disks<P: Protocol>(
     config: &Config,
     initial_state: &[(NodeId, InitialFields)],
-) -> Result<Vec<P::Durable>, Diagnostic> {
-    let mut disks = vec![P::Durable::default(); usize::from(config.nodes)];
+) -> Result<Vec<P::Disk>, Diagnostic> {
+    let mut disks = vec![P::Disk::default(); usize::from(config.nodes)];
     for (node, fields) in initial_state {
         for (field, value, column) in fields {
             if is_persistent::<P>(field) {
-                P::plant(&mut disks, *node, field, value)
-                    .map_err(|error| plant_diagnostic(error, *node, field, value).at(*column))?;
+                P::plant_disk(&mut disks, *node, field, value)
+                    .map_err(|error| plant_diagnostic(error, *node, field, value).at_column(*column))?;
             }
         }
     }
@@ -163,25 +168,25 @@ fn initial_disks<P: Protocol>(
 /// Explains to the user why a field cannot be set to this value.
 fn plant_diagnostic(error: PlantError, node: NodeId, field: &str, value: &str) -> Diagnostic {
     match error {
-        PlantError::UnknownField([]) => Diagnostic::plain("error.plant-none"),
+        PlantError::UnknownField([]) => Diagnostic::from_key("error.plant-none"),
         PlantError::UnknownField(fields) => {
-            Diagnostic::unknown("error.plant-field", field, fields.iter().copied())
+            Diagnostic::unknown_word("error.plant-field", field, fields.iter().copied())
         }
-        PlantError::BadValue(example) => Diagnostic::word("error.plant-value", value)
+        PlantError::BadValue(example) => Diagnostic::about_word("error.plant-value", value)
             .with("field", field.to_string())
             .with("right", example),
-        PlantError::OutsideLog { range: (low, high), entries } => Diagnostic::plain("given.outside-log")
+        PlantError::OutsideLog { range: (low, high), entries } => Diagnostic::from_key("given.outside-log")
             .with("field", field.to_string())
             .with("node", node)
             .with("low", low)
             .with("high", high)
             .with("count", entries),
         PlantError::NotLeader => {
-            Diagnostic::plain("given.not-leader").with("field", field.to_string()).with("node", node)
+            Diagnostic::from_key("given.not-leader").with("field", field.to_string()).with("node", node)
         }
         PlantError::EmptySlot(slot) => {
-            Diagnostic::plain("given.empty-slot").with("node", node).with("slot", slot)
+            Diagnostic::from_key("given.empty-slot").with("node", node).with("slot", slot)
         }
-        PlantError::TermBelowLog(last) => Diagnostic::plain("error.plant-term").with("last", last),
+        PlantError::TermBelowLog(last) => Diagnostic::from_key("error.plant-term").with("last", last),
     }
 }

@@ -24,22 +24,22 @@ impl<P: Protocol> Cluster<P> {
         let mut events: Vec<Event> =
             self.arriving_messages().map(|flight| self.arrival_event(flight)).collect();
 
-        for slot in self.nodes.iter().filter(|slot| slot.is_running()) {
-            for (timer, _) in slot.armed_timers() {
+        for host in self.nodes.iter().filter(|host| host.is_running()) {
+            for (timer, _) in host.armed_timers() {
                 // An injected bug may let a timeout choose a node. Then each choice is an event of its own.
-                let choices = P::choices(timer, &world);
+                let choices = P::timeout_choices(timer, &world);
                 if choices.is_empty() {
-                    events.push(Event::Fire(slot.id, timer, None));
+                    events.push(Event::Timeout(host.id, timer, None));
                 }
                 for choice in choices.iter() {
-                    events.push(Event::Fire(slot.id, timer, Some(choice)));
+                    events.push(Event::Timeout(host.id, timer, Some(choice)));
                 }
             }
-            events.push(Event::Crash(slot.id));
+            events.push(Event::Crash(host.id));
         }
 
-        for slot in self.nodes.iter().filter(|slot| !slot.up) {
-            events.push(Event::Restart(slot.id));
+        for host in self.nodes.iter().filter(|host| !host.up) {
+            events.push(Event::Restart(host.id));
         }
         events
     }
@@ -94,17 +94,17 @@ impl<P: Protocol> Cluster<P> {
 
     /// Returns the timer that expires first. Ties go to the lower node, and then to the timer that is listed first.
     fn next_timeout(&self) -> Option<Timeout> {
-        let unpaused = self.nodes.iter().filter(|slot| slot.paused.is_none());
+        let unpaused = self.nodes.iter().filter(|host| host.paused_at.is_none());
         unpaused
-            .flat_map(|slot| slot.armed_timers().map(|(timer, due)| Timeout { due, node: slot.id, timer }))
+            .flat_map(|host| host.armed_timers().map(|(timer, due)| Timeout { due, node: host.id, timer }))
             .min_by_key(|timeout| (timeout.due, timeout.node, timeout.timer.index()))
     }
 
     /// Returns the event in which a timer fires. If it must name another node, one is drawn at random.
     fn timeout_event(&self, Timeout { node, timer, .. }: Timeout) -> Event {
-        let choices: Vec<NodeId> = self.choices(timer).iter().collect();
-        let times_armed = self.slot(node).timers[timer.index()].times_armed;
-        let drawn = schedule::choice(self.config.seed, node, times_armed, choices.len());
-        Event::Fire(node, timer, drawn.and_then(|index| choices.get(index).copied()))
+        let choices: Vec<NodeId> = self.timeout_choices(timer).iter().collect();
+        let times_armed = self.host(node).timers[timer.index()].times_armed;
+        let drawn = schedule::draw_choice(self.config.seed, node, times_armed, choices.len());
+        Event::Timeout(node, timer, drawn.and_then(|index| choices.get(index).copied()))
     }
 }

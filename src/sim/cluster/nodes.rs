@@ -1,16 +1,16 @@
 //! The nodes of a cluster with their disks and timers, and how they crash, restart and resume.
 //!
-//! A [`Slot`] is the simulated machine of one node: it holds the protocol's state machine, its disk and its timers. To
+//! A [`Host`] is the simulated machine of one node: it holds the protocol's state machine, its disk and its timers. To
 //! *boot* a node is to build a new state machine from the disk alone. A crash does that at once, so a node that is down
 //! already shows what it will know after its restart.
 //!
 //! A node's disk is kept in one of two ways. Usually the node sends a copy whenever it persists something, and its
-//! [`Slot`] stores that. A protocol with a large disk defines [`Protocol::DISK_OF`] instead, which reads the disk from
-//! the node. Its slot then holds the disk only while the node is being replaced, as in a crash.
+//! [`Host`] stores that. A protocol with a large disk defines [`Protocol::DISK_READER`] instead, which reads the disk from
+//! the node. Its host then holds the disk only while the node is being replaced, as in a crash.
 
 use super::Cluster;
 use crate::model::{Config, NodeFacts, NodeId, TimeRange, Timer};
-use crate::protocol::external::{RestartHandler, Stimulus};
+use crate::protocol::external::{ProgramDisk, Stimulus};
 use crate::protocol::{self, Effect, Effects, Protocol, World};
 use crate::sim::{Step, schedule};
 use std::sync::Arc;
@@ -29,57 +29,57 @@ pub(in crate::sim) struct TimerState {
 
 /// A node together with the simulated machine that it runs on.
 #[derive(Clone, Debug)]
-pub(in crate::sim) struct Slot<P: Protocol> {
+pub(in crate::sim) struct Host<P: Protocol> {
     pub id: NodeId,
     /// Whether the machine is up. A paused node counts as up.
     pub up: bool,
     /// The protocol's state machine.
     pub node: Arc<P>,
-    /// The state that survives a crash. See [`Slot::read_disk`].
-    pub disk: P::Durable,
+    /// The state that survives a crash. See [`Host::read_disk`].
+    pub disk: P::Disk,
     /// Set once an external program has said that it handles this node's restarts.
-    pub restart_handler: Option<RestartHandler>,
+    pub program_disk: Option<ProgramDisk>,
     /// The timers, in the order of the protocol's list.
-    pub timers: [TimerState; Timer::MOST],
+    pub timers: [TimerState; Timer::MAX_COUNT],
     /// An override for the range of this node's timeouts.
     pub timeout_range: Option<TimeRange>,
     /// When the node was paused, if it is paused.
-    pub paused: Option<u64>,
+    pub paused_at: Option<u64>,
     /// The length of the longest causal chain of messages that ends here.
-    pub depth: u64,
+    pub causal_depth: u64,
 }
 
-impl<P: Protocol> Slot<P> {
+impl<P: Protocol> Host<P> {
     /// Boots a node from its disk at the start of a run.
-    pub(super) fn new(id: NodeId, disk: P::Durable, world: World) -> Slot<P> {
+    pub(super) fn new(id: NodeId, disk: P::Disk, world: World) -> Host<P> {
         let mut out = Effects::new(id, None, world);
         let node = Arc::new(P::boot(id, disk.clone(), &mut out));
 
-        let mut slot = Slot {
+        let mut host = Host {
             id,
             up: true,
             node,
-            disk: if P::DISK_OF.is_some() { P::Durable::default() } else { disk },
-            restart_handler: None,
+            disk: if P::DISK_READER.is_some() { P::Disk::default() } else { disk },
+            program_disk: None,
             timers: Default::default(),
             timeout_range: None,
-            paused: None,
-            depth: 0,
+            paused_at: None,
+            causal_depth: 0,
         };
-        for effect in &out.all {
-            slot.apply_timer_effect(effect, &world.config, START_TIME);
+        for effect in &out.list {
+            host.apply_timer_effect(effect, &world.config, START_TIME);
         }
-        slot
+        host
     }
 
     /// Whether the node is up and not paused.
     pub fn is_running(&self) -> bool {
-        self.up && self.paused.is_none()
+        self.up && self.paused_at.is_none()
     }
 
-    /// The contents of the disk. With [`Protocol::DISK_OF`] the node holds them, and the field is empty between steps.
-    pub(super) fn read_disk(&self) -> P::Durable {
-        match P::DISK_OF {
+    /// The contents of the disk. With [`Protocol::DISK_READER`] the node holds them, and the field is empty between steps.
+    pub(super) fn read_disk(&self) -> P::Disk {
+        match P::DISK_READER {
             Some(disk_of) => disk_of(&self.node),
             None => self.disk.clone(),
         }
@@ -88,7 +88,7 @@ impl<P: Protocol> Slot<P> {
     /// Returns the observable state of the node.
     pub fn facts(&self) -> NodeFacts {
         let facts = protocol::facts(self.id, self.up, self.armed_timers().collect(), self.node.clone());
-        NodeFacts { paused: self.paused.is_some(), ..facts }
+        NodeFacts { paused: self.paused_at.is_some(), ..facts }
     }
 
     /// Iterates over the armed timers, each with its deadline.
@@ -97,7 +97,7 @@ impl<P: Protocol> Slot<P> {
     }
 
     /// Returns for each timer whether it is armed. Fingerprints include this, but not the deadlines.
-    pub fn armed_flags(&self) -> [bool; Timer::MOST] {
+    pub fn armed_flags(&self) -> [bool; Timer::MAX_COUNT] {
         self.timers.map(|timer| timer.due.is_some())
     }
 
@@ -143,14 +143,14 @@ impl<P: Protocol> Cluster<P> {
         self.lose_unpersisted_state(id, step);
         let mut out = self.boot(id);
 
-        let slot = self.slot_mut(id);
-        slot.up = false;
-        slot.paused = None;
-        slot.disarm_timers();
+        let host = self.host_mut(id);
+        host.up = false;
+        host.paused_at = None;
+        host.disarm_timers();
 
         // A recorded node may have effects even in a crash, but a node that is down has no timers.
         if self.recording.is_some() {
-            out.all.retain(|effect| !matches!(effect, Effect::Arm(_)));
+            out.list.retain(|effect| !matches!(effect, Effect::Arm(_)));
             self.apply_effects(None, out, step);
         }
     }
@@ -158,11 +158,11 @@ impl<P: Protocol> Cluster<P> {
     /// Restarts a node from its disk.
     pub(super) fn restart(&mut self, id: NodeId, step: &mut Step) {
         self.lose_unpersisted_state(id, step);
-        self.slot_mut(id).up = true;
+        self.host_mut(id).up = true;
 
         // An external program that handles restarts takes over from the node that has just booted.
         let mut out = self.boot(id);
-        let program_handles_restart = self.is_external(id) && self.slot(id).restart_handler.is_some();
+        let program_handles_restart = self.is_external(id) && self.host(id).program_disk.is_some();
         if program_handles_restart {
             out = self.take_step(id, None, Stimulus::Restart);
         }
@@ -172,11 +172,11 @@ impl<P: Protocol> Cluster<P> {
     /// Resumes a paused node.
     pub(super) fn resume(&mut self, id: NodeId) {
         let now = self.time;
-        let slot = self.slot_mut(id);
+        let host = self.host_mut(id);
 
         // Its timers continue with the time that they had left.
-        let pause_duration = slot.paused.take().map_or(0, |since| now - since);
-        for timer in &mut slot.timers {
+        let pause_duration = host.paused_at.take().map_or(0, |since| now - since);
+        for timer in &mut host.timers {
             timer.due = timer.due.map(|due| due + pause_duration);
         }
 
@@ -189,8 +189,8 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Replaces the disk of a node that is down.
-    pub(super) fn replace_disk(&mut self, id: NodeId, disk: P::Durable) {
-        self.slot_mut(id).disk = disk;
+    pub(super) fn replace_disk(&mut self, id: NodeId, disk: P::Disk) {
+        self.host_mut(id).disk = disk;
         self.rely_on_own_disk(id);
         self.boot(id);
     }
@@ -199,12 +199,12 @@ impl<P: Protocol> Cluster<P> {
     pub(super) fn set_timeout_range(&mut self, id: NodeId, range: Option<TimeRange>) {
         let config = self.config;
         let now = self.time;
-        let slot = self.slot_mut(id);
+        let host = self.host_mut(id);
 
-        slot.timeout_range = range;
+        host.timeout_range = range;
         for timer in P::PROFILE.timers {
-            if !timer.is_heartbeat() && slot.is_armed(timer) {
-                slot.arm(timer, &config, now);
+            if !timer.is_heartbeat() && host.is_armed(timer) {
+                host.arm(timer, &config, now);
             }
         }
     }
@@ -217,11 +217,11 @@ impl<P: Protocol> Cluster<P> {
         }
 
         let mut out = Effects::new(id, None, self.world());
-        let slot = self.slot_mut(id);
-        slot.disk = slot.read_disk();
-        P::forget(&mut slot.disk, &mut out);
+        let host = self.host_mut(id);
+        host.disk = host.read_disk();
+        P::lose_unpersisted(&mut host.disk, &mut out);
 
-        let has_lost_state = !out.all.is_empty();
+        let has_lost_state = !out.list.is_empty();
         if has_lost_state {
             self.rely_on_own_disk(id);
         }
@@ -230,9 +230,9 @@ impl<P: Protocol> Cluster<P> {
 
     /// Starts a node from its disk. Returns its first effects.
     fn boot(&mut self, id: NodeId) -> Effects<P> {
-        let disk = match P::DISK_OF {
-            Some(_) => std::mem::take(&mut self.slot_mut(id).disk),
-            None => self.slot(id).disk.clone(),
+        let disk = match P::DISK_READER {
+            Some(_) => std::mem::take(&mut self.host_mut(id).disk),
+            None => self.host(id).disk.clone(),
         };
         self.run_node(id, None, |node, out| *node = P::boot(id, disk, out))
     }

@@ -19,7 +19,7 @@ impl<P: Protocol> Cluster<P> {
         cause: Option<&Envelope<P::Message>>,
         stimulus: &Stimulus<P>,
     ) -> Option<String> {
-        let program = self.program.as_ref().filter(|program| program.runs(id))?;
+        let program = self.program.as_ref().filter(|program| program.runs_node(id))?;
         let adapter = self.adapter?;
         let Stimulus::Input(input) = stimulus else { return self.restart_request(id, adapter) };
 
@@ -37,25 +37,25 @@ impl<P: Protocol> Cluster<P> {
 
     /// The request for a restart, if the node's program has a handler for it.
     fn restart_request(&self, id: NodeId, adapter: &ExternalServer<P>) -> Option<String> {
-        let slot = self.slot(id);
-        let handler = slot.restart_handler.as_ref()?;
-        let new_node = P::boot(id, P::Durable::default(), &mut Effects::new(id, None, self.world()));
-        let state = adapter.state_at_restart(handler, &slot.node, &new_node);
+        let host = self.host(id);
+        let handler = host.program_disk.as_ref()?;
+        let new_node = P::boot(id, P::Disk::default(), &mut Effects::new(id, None, self.world()));
+        let state = adapter.state_at_restart(handler, &host.node, &new_node);
 
-        let nodes: Vec<&str> = self.config.all().map(NodeId::name).collect();
+        let nodes: Vec<&str> = self.config.node_ids().map(NodeId::name).collect();
         let request = json!({"me": id.name(), "nodes": nodes, "state": state, "kind": "restart"});
         Some(escape_non_ascii(request.to_string()))
     }
 
     /// Builds the request for an input: the node's name, all nodes, its state and the event.
     fn input_request(&self, id: NodeId, adapter: &ExternalServer<P>, input: &Input<P>) -> Datum {
-        let nodes = Datum::List(self.config.all().map(|node| node.name().into()).collect());
-        let state = (adapter.state)(&self.slot(id).node);
+        let nodes = Datum::List(self.config.node_ids().map(|node| node.name().into()).collect());
+        let state = (adapter.state)(&self.host(id).node);
         let mut request = vec![("me", id.name().into()), ("nodes", nodes), ("state", state)];
 
         match input {
             Input::Receive { from, message } => {
-                let mut body = vec![("type", message.kind().trace.into()), ("from", from.name().into())];
+                let mut body = vec![("type", message.kind().trace_name.into()), ("from", from.name().into())];
                 body.extend(message.fields());
                 request.extend([("kind", "deliver".into()), ("message", Datum::Record(body))]);
             }

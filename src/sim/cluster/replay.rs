@@ -5,7 +5,7 @@
 //! arrives. The cluster adds the first kind to the network just in time, and drops the second kind at once.
 
 use super::Cluster;
-use crate::model::{Event, Lapse, NodeId, Verb};
+use crate::model::{BrokenAssumption, Event, MessageAction, NodeId};
 use crate::protocol::{Effect, Effects, Protocol, RecordedRun};
 use crate::sim::Step;
 use std::sync::Arc;
@@ -13,32 +13,32 @@ use std::sync::Arc;
 impl<P: Protocol> Cluster<P> {
     /// Makes the cluster replay a recorded run, starting from its initial state.
     #[must_use]
-    pub fn recorded(mut self, recording: Arc<dyn RecordedRun<P>>) -> Self {
-        for id in self.config.all() {
+    pub fn with_recording(mut self, recording: Arc<dyn RecordedRun<P>>) -> Self {
+        for id in self.config.node_ids() {
             self.load_initial_state(id, &*recording);
         }
         self.recording = Some(recording);
-        self.safety.record_lapse(Lapse::OtherRules);
+        self.safety.record_broken_assumption(BrokenAssumption::NonstandardNodes);
         self
     }
 
     /// Gives a node the state in which the recording begins, if it has one, and checks the guarantees.
     fn load_initial_state(&mut self, id: NodeId, recording: &dyn RecordedRun<P>) {
-        let before = self.slot(id).facts();
+        let before = self.host(id).facts();
         let mut out = Effects::new(id, None, self.world());
 
-        let slot = self.slot_mut(id);
-        let has_initial_state = recording.begin(Arc::make_mut(&mut slot.node), &mut out);
+        let host = self.host_mut(id);
+        let has_initial_state = recording.set_initial_state(Arc::make_mut(&mut host.node), &mut out);
         if !has_initial_state {
             return;
         }
-        for effect in out.all {
+        for effect in out.list {
             if let Effect::Persist(disk) = effect {
-                slot.disk = disk;
+                host.disk = disk;
             }
         }
 
-        let after = slot.facts();
+        let after = host.facts();
         self.check_guarantees(None, &before, &after);
     }
 
@@ -55,7 +55,7 @@ impl<P: Protocol> Cluster<P> {
     /// Adds the message that this step delivers to the network, if the trace does not say when it was sent.
     pub(super) fn inject_recorded_message(&mut self) {
         let Some(recording) = &self.recording else { return };
-        let Some((from, to, body)) = recording.unsent(self.step) else { return };
+        let Some((from, to, body)) = recording.message_without_send(self.step) else { return };
 
         let unknown_cause = None;
         self.send(from, to, body, unknown_cause);
@@ -66,8 +66,8 @@ impl<P: Protocol> Cluster<P> {
         let Some(recording) = &self.recording else { return };
 
         for message in &step.sent {
-            if !recording.arrives(message.id())
-                && let Some(index) = self.network.target_index(Verb::Drop, message.id())
+            if !recording.is_mentioned_later(message.id())
+                && let Some(index) = self.network.target_index(MessageAction::Drop, message.id())
             {
                 self.network.take(index);
             }

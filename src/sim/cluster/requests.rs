@@ -5,8 +5,8 @@
 //! with a [`Reason`]. Either way the request goes into the *client history*, which is checked for linearizability.
 //! Nodes and users number requests from 1, and that history from 0.
 
-use super::{Cluster, Slot};
-use crate::model::{Activity, Command, Event, EventTime, NodeId, NodeSet, Reason, ServiceState, Ticket};
+use super::{Cluster, Host};
+use crate::model::{Activity, AvailabilityState, Command, Event, EventTime, NodeId, NodeSet, Reason, Ticket};
 use crate::protocol::{Effect, Effects, Input, Protocol};
 use crate::sim::Step;
 use std::sync::Arc;
@@ -63,7 +63,7 @@ impl<P: Protocol> Cluster<P> {
         let number = request.retry_of.unwrap_or(self.clients.len()) + 1;
         let command = request.command.clone();
         if let Some(mode) = request.read_mode {
-            return self.run_node(id, None, |node, out| node.read(command, mode, number, out));
+            return self.run_node(id, None, |node, out| node.handle_read(command, mode, number, out));
         }
 
         let out = self.handle_input(id, None, Input::Request(command, number));
@@ -80,12 +80,12 @@ impl<P: Protocol> Cluster<P> {
             Event::Read(_, key, mode) => {
                 Some(IncomingRequest { command: key.clone(), read_mode: Some(*mode), retry_of: None })
             }
-            Event::Again(number, _) => {
+            Event::Retry(number, _) => {
                 let history_number = number - 1;
                 let original = self.clients.get(history_number)?;
                 Some(IncomingRequest {
                     command: original.command.clone(),
-                    read_mode: original.mode,
+                    read_mode: original.read_mode,
                     retry_of: Some(history_number),
                 })
             }
@@ -111,38 +111,38 @@ impl<P: Protocol> Cluster<P> {
 
         clients.record_request((id, &request.command, now), admission);
         if let Some(mode) = request.read_mode {
-            clients.reads(mode);
+            clients.mark_as_read(mode);
         }
     }
 
     /// Records the current leaders and whether any of them can reach a majority.
     pub(super) fn record_availability(&mut self) {
-        let mut state = ServiceState::default();
-        for slot in self.nodes.iter().filter(|slot| slot.up) {
-            let status = slot.node.status();
-            if status.doing == Activity::Leads {
-                let followers = self.possible_followers(slot);
-                state.leaders.set(slot.id, status.epoch);
-                let can_commit = slot.node.is_quorum(followers, &self.config);
-                state.works |= can_commit;
+        let mut state = AvailabilityState::default();
+        for host in self.nodes.iter().filter(|host| host.up) {
+            let status = host.node.status();
+            if status.activity == Activity::Leading {
+                let followers = self.possible_followers(host);
+                state.leaders.set(host.id, status.epoch);
+                let can_commit = host.node.is_quorum(followers, &self.config);
+                state.can_commit |= can_commit;
             }
         }
 
         // Writing copies a shared client history, so do it only for a change.
-        if self.clients.service.state != state {
-            Arc::make_mut(&mut self.clients).service.note(state, self.time);
+        if self.clients.availability.state != state {
+            Arc::make_mut(&mut self.clients).availability.record(state, self.time);
         }
     }
 
     /// Returns the nodes that can exchange messages with a leader, and know of no later one.
-    fn possible_followers(&self, leader: &Slot<P>) -> NodeSet {
+    fn possible_followers(&self, leader: &Host<P>) -> NodeSet {
         let mut followers = NodeSet::default();
-        for slot in &self.nodes {
-            if slot.node.may_follow(&leader.node)
-                && self.delivery_blocker(leader.id, slot.id).is_none()
-                && self.delivery_blocker(slot.id, leader.id).is_none()
+        for host in &self.nodes {
+            if host.node.may_follow(&leader.node)
+                && self.delivery_blocker(leader.id, host.id).is_none()
+                && self.delivery_blocker(host.id, leader.id).is_none()
             {
-                followers.insert(slot.id);
+                followers.insert(host.id);
             }
         }
         followers
@@ -159,7 +159,7 @@ impl<P: Protocol> Cluster<P> {
             return;
         }
 
-        for id in self.config.all() {
+        for id in self.config.node_ids() {
             let expects_message = self.network.in_flight.iter().any(|flight| flight.envelope.to == id);
             if !expects_message {
                 self.abandon_requests(id);
@@ -170,15 +170,15 @@ impl<P: Protocol> Cluster<P> {
     /// Abandons the pending requests at this node.
     pub(super) fn abandon_requests(&mut self, node: NodeId) {
         if self.clients.has_pending(node) {
-            Arc::make_mut(&mut self.clients).abandon(node);
+            Arc::make_mut(&mut self.clients).abandon_pending(node);
         }
     }
 }
 
 /// Returns the ticket with which a node has accepted a request, or `None` if it has refused it.
 fn issued_ticket<P: Protocol>(out: &Effects<P>) -> Option<Ticket> {
-    out.all.iter().find_map(|effect| match effect {
-        Effect::Take(ticket) => Some(*ticket),
+    out.list.iter().find_map(|effect| match effect {
+        Effect::AcceptRequest(ticket) => Some(*ticket),
         _ => None,
     })
 }

@@ -7,8 +7,8 @@
 //! *announced* before the step is taken, so that the program works on it while other runs continue.
 
 use super::Cluster;
-use crate::model::{Event, NodeId, Reason, Verb};
-use crate::protocol::external::{RestartHandler, Stimulus};
+use crate::model::{Event, MessageAction, NodeId, Reason};
+use crate::protocol::external::{ProgramDisk, Stimulus};
 use crate::protocol::{Effect, Effects, Input, Protocol};
 use crate::sim::network::Envelope;
 use siphasher::sip128::{Hasher128, SipHasher13};
@@ -23,7 +23,7 @@ const GENERATION_SIZE: usize = 20_000;
 #[derive(Debug)]
 struct CachedStep<P: Protocol> {
     node: Arc<P>,
-    restart_handler: Option<RestartHandler>,
+    restart_handler: Option<ProgramDisk>,
     effects: Box<[Effect<P>]>,
     /// The fields that the program added to each message.
     extra_fields: Box<[Option<Arc<str>>]>,
@@ -87,16 +87,16 @@ impl<P: Protocol> Cluster<P> {
 
     /// Hashes everything on which a program's step depends. The time does not advance in a sandbox.
     fn step_key(&self, id: NodeId, cause: Option<&Envelope<P::Message>>, stimulus: &Stimulus<P>) -> u128 {
-        let slot = self.slot(id);
+        let host = self.host(id);
         let mut hasher = SipHasher13::new();
-        (id, &slot.node, slot.restart_handler.is_some()).hash(&mut hasher);
+        (id, &host.node, host.program_disk.is_some()).hash(&mut hasher);
 
         // The first number tells the kinds of stimulus apart.
         match stimulus {
             Stimulus::Input(Input::Receive { from, message }) => (0_u8, from, message).hash(&mut hasher),
             Stimulus::Input(Input::Timeout(timer, choice)) => (1_u8, timer.index(), choice).hash(&mut hasher),
             Stimulus::Input(Input::Request(command, number)) => (2_u8, command, number).hash(&mut hasher),
-            Stimulus::Restart => (3_u8, &slot.restart_handler).hash(&mut hasher),
+            Stimulus::Restart => (3_u8, &host.program_disk).hash(&mut hasher),
         }
 
         let extra_fields = cause.and_then(|envelope| self.network.extra_fields.get(&envelope.id));
@@ -129,7 +129,7 @@ impl<P: Protocol> Cluster<P> {
             return self.repeat_step(id, cause, &step);
         }
 
-        let before = self.slot(id).node.clone();
+        let before = self.host(id).node.clone();
         let mut out = self.take_uncached_step(id, cause, stimulus.clone());
 
         // A failure is reported with its request, and is not cached. The node is unchanged, so the request is the same.
@@ -147,19 +147,19 @@ impl<P: Protocol> Cluster<P> {
 
     /// Saves memory in the cache: an unchanged node shares its old state, and only violated rules keep their reasons.
     fn shrink_result(&mut self, id: NodeId, before: Arc<P>, out: &mut Effects<P>) {
-        if self.slot(id).node == before {
-            self.slot_mut(id).node = before;
+        if self.host(id).node == before {
+            self.host_mut(id).node = before;
         }
-        out.all.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.bug().is_none()));
+        out.list.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.bug().is_none()));
     }
 
     /// Captures the step that a node has just taken, before its effects are executed.
     fn result_of_step(&self, id: NodeId, out: &Effects<P>) -> CachedStep<P> {
-        let slot = self.slot(id);
+        let host = self.host(id);
         CachedStep {
-            node: slot.node.clone(),
-            restart_handler: slot.restart_handler.clone(),
-            effects: out.all.as_slice().into(),
+            node: host.node.clone(),
+            restart_handler: host.program_disk.clone(),
+            effects: out.list.as_slice().into(),
             extra_fields: self.network.attached_to_next().into(),
         }
     }
@@ -171,13 +171,13 @@ impl<P: Protocol> Cluster<P> {
         cause: Option<&Envelope<P::Message>>,
         step: &CachedStep<P>,
     ) -> Effects<P> {
-        let slot = self.slot_mut(id);
-        slot.node = step.node.clone();
-        slot.restart_handler = step.restart_handler.clone();
+        let host = self.host_mut(id);
+        host.node = step.node.clone();
+        host.program_disk = step.restart_handler.clone();
         self.network.attach_to_next(step.extra_fields.iter().cloned());
 
         let mut out = Effects::new(id, cause.map(|envelope| envelope.from), self.world());
-        out.all = step.effects.to_vec();
+        out.list = step.effects.to_vec();
         out
     }
 
@@ -185,12 +185,12 @@ impl<P: Protocol> Cluster<P> {
     pub(super) fn announce_request(&self, event: &Event) {
         match event {
             Event::Deliver(message) => {
-                let Some(index) = self.network.target_index(Verb::Deliver, *message) else { return };
+                let Some(index) = self.network.target_index(MessageAction::Deliver, *message) else { return };
                 let envelope = &*self.network.in_flight[index].envelope;
                 let input = Input::Receive { from: envelope.from, message: envelope.body.clone() };
                 self.announce_step(envelope.to, Some(envelope), &Stimulus::Input(input));
             }
-            Event::Fire(id, timer, choice) => {
+            Event::Timeout(id, timer, choice) => {
                 self.announce_step(*id, None, &Stimulus::Input(Input::Timeout(timer, *choice)));
             }
             Event::Request(id, command) => {
@@ -234,6 +234,6 @@ impl<P: Protocol> Cluster<P> {
 
 /// Returns the reason that reports an invalid or missing response, if the step failed.
 fn program_failure<P: Protocol>(out: &mut Effects<P>) -> Option<&mut Reason> {
-    let Effect::Because(reason) = out.all.first_mut()? else { return None };
+    let Effect::Because(reason) = out.list.first_mut()? else { return None };
     if reason.program_error().is_some() { Some(reason) } else { None }
 }

@@ -15,15 +15,15 @@ use super::hash_tables::Visited;
 use super::local_tables::{LocalTables, SharedTables};
 use super::moves::MoveGenerator;
 use super::replay::replay;
-use super::server_symmetry::requests_at_start;
+use super::server_symmetry::can_make_requests_at_start;
 use super::start::{client_commands, encode_start, prepare_start};
-use super::state::Frontier;
+use super::state::StateList;
 use super::symmetry::usable_symmetry;
 use super::tables::Tables;
-use super::worker::{Batch, Candidate, Chunk, Hit, ParentLink, Worker};
+use super::worker::{Batch, Candidate, Chunk, GoalHit, ParentLink, Worker};
 use super::{
-    Bounds, Explorable, Exploration, MAX_BYTES, MAX_STATES, Reads, SearchEnd, SearchGoal, SearchProgress,
-    Targets,
+    Bounds, ConditionSet, Explorable, Exploration, GoalDependencies, MAX_BYTES, MAX_STATES, SearchEnd,
+    SearchGoal, SearchProgress,
 };
 use crate::model::{Diagnostic, Event};
 use crate::protocol::Protocol;
@@ -46,18 +46,18 @@ const START: u32 = 0;
 /// The conditions of the goal that have been met, and how.
 #[derive(Debug)]
 struct Solutions {
-    found: Targets,
+    found: ConditionSet,
     /// For each condition, the link to the first state that meets it. It is `None` if no state has, or the start does.
     links: Vec<Option<ParentLink>>,
 }
 
 impl Solutions {
-    fn all_conditions(&self) -> Targets {
-        Targets::first(self.links.len())
+    fn all_conditions(&self) -> ConditionSet {
+        ConditionSet::first_n(self.links.len())
     }
 
     /// The conditions that no state has met yet.
-    fn wanted(&self) -> Targets {
+    fn wanted(&self) -> ConditionSet {
         self.all_conditions().without(self.found)
     }
 
@@ -66,10 +66,10 @@ impl Solutions {
     }
 
     /// Records the hits in order, until all conditions are met. Returns the hit that met the last of them.
-    fn record<'a>(&mut self, hits: impl Iterator<Item = &'a Hit>) -> Option<&'a Hit> {
+    fn record<'a>(&mut self, hits: impl Iterator<Item = &'a GoalHit>) -> Option<&'a GoalHit> {
         for hit in hits {
             for (condition, link) in self.links.iter_mut().enumerate() {
-                if hit.targets.has(condition) && !self.found.has(condition) {
+                if hit.met_conditions.contains(condition) && !self.found.contains(condition) {
                     *link = Some(hit.link);
                     self.found = self.found.with(condition);
                 }
@@ -90,7 +90,7 @@ struct BreadthFirstSearch<P: Protocol> {
     start_state: Vec<u32>,
     bounds: Bounds,
     /// The facts that the goal reads.
-    reads: Reads,
+    reads: GoalDependencies,
     shared: SharedTables<P>,
     workers: Vec<Worker<P>>,
     /// The results of the latest chunks, in order.
@@ -100,14 +100,14 @@ struct BreadthFirstSearch<P: Protocol> {
     links: Vec<ParentLink>,
 
     /// The states that are `depth` moves away from the start.
-    level: Frontier,
+    level: StateList,
     depth: u32,
     /// The number of the level's first state.
     level_start: u32,
     /// How many states of the level have been expanded.
     expanded: usize,
     /// The new states that those have led to.
-    next_level: Frontier,
+    next_level: StateList,
 
     progress: SearchProgress,
     solutions: Solutions,
@@ -125,41 +125,42 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         threads: usize,
     ) -> BreadthFirstSearch<P> {
         // 1. Settle what the search may do, and which states count as equal.
-        let reads = goal.reads();
+        let dependencies = goal.dependencies();
         let start = prepare_start(start, bounds, &*goal);
         let commands = client_commands(&start, bounds);
         let bounds = Bounds { requests: Some(commands.len() as u64), ..*bounds };
-        let symmetry = usable_symmetry(&start, &bounds, reads);
+        let symmetry = usable_symmetry(&start, &bounds, dependencies);
 
         // 2. Encode the start state, which is the whole first level.
         let mut tables = Tables::new(&start, &*goal, symmetry, &commands);
-        let start_state = encode_start(&start, reads, &mut tables);
+        let start_state = encode_start(&start, dependencies, &mut tables);
         let shared = SharedTables::new(tables);
 
-        let mut generator = MoveGenerator::new(LocalTables::new(&shared), &start, bounds, reads, symmetry);
-        if requests_at_start(&start, &bounds, reads, symmetry) {
-            generator.requests_at_start = Some(generator.slots(&start_state).to_vec());
+        let mut generator =
+            MoveGenerator::new(LocalTables::new(&shared), &start, bounds, dependencies, symmetry);
+        if can_make_requests_at_start(&start, &bounds, dependencies, symmetry) {
+            generator.hosts_for_early_requests = Some(generator.hosts(&start_state).to_vec());
         }
 
         let mut visited = Visited::default();
-        generator.draft.copy_from(&start_state);
-        visited.whole().visit(generator.draft_fingerprint());
-        let mut level = Frontier::default();
+        generator.builder.copy_from(&start_state);
+        visited.all_shards().visit(generator.successor_fingerprint());
+        let mut level = StateList::default();
         level.push(&start_state);
 
         // 3. The start state may meet the goal already.
-        let (found, error) = match goal.met(start.facts()) {
+        let (found, error) = match goal.met_conditions(start.facts()) {
             Ok(found) => (found, None),
-            Err(error) => (Targets::default(), Some(error)),
+            Err(error) => (ConditionSet::default(), Some(error)),
         };
-        let solutions = Solutions { found, links: vec![None; goal.count()] };
+        let solutions = Solutions { found, links: vec![None; goal.condition_count()] };
         let end = if solutions.is_complete() { Some(SearchEnd::Found) } else { None };
 
         let mut search = BreadthFirstSearch {
             start,
             start_state,
             bounds,
-            reads,
+            reads: dependencies,
             shared,
             workers: vec![Worker::new(generator, goal.clone()); threads.max(1)],
             batches: Vec::new(),
@@ -169,8 +170,15 @@ impl<P: Protocol> BreadthFirstSearch<P> {
             depth: 0,
             level_start: START,
             expanded: 0,
-            next_level: Frontier::default(),
-            progress: SearchProgress { states: 1, transitions: 0, depth: 0, bytes: 0, found, end },
+            next_level: StateList::default(),
+            progress: SearchProgress {
+                states: 1,
+                transitions: 0,
+                depth: 0,
+                bytes: 0,
+                met_conditions: found,
+                end,
+            },
             solutions,
             error,
             stop: Arc::default(),
@@ -199,7 +207,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         }
 
         if self.bounds.depth == Some(self.depth.into()) {
-            self.progress.end = Some(SearchEnd::Depth);
+            self.progress.end = Some(SearchEnd::DepthLimit);
         }
     }
 
@@ -225,8 +233,14 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         }
 
         if is_sequential {
-            let chunk = Chunk { level: &self.level, level_start: self.level_start, range, stop: &self.stop };
-            self.workers[0].expand_chunk(chunk, wanted, Some(self.visited.whole()), &mut self.batches[0]);
+            let chunk =
+                Chunk { level: &self.level, level_start: self.level_start, range, stop_flag: &self.stop };
+            self.workers[0].expand_chunk(
+                chunk,
+                wanted,
+                Some(self.visited.all_shards()),
+                &mut self.batches[0],
+            );
         } else {
             self.expand_in_parallel(range, wanted, batch_count);
         }
@@ -245,7 +259,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
     }
 
     /// Expands a range of the level on all threads, into the first `batch_count` batches.
-    fn expand_in_parallel(&mut self, range: Range<usize>, wanted: Targets, batch_count: usize) {
+    fn expand_in_parallel(&mut self, range: Range<usize>, wanted: ConditionSet, batch_count: usize) {
         let batches = &mut self.batches[..batch_count];
 
         // 1. Expand each chunk into its own batch.
@@ -253,7 +267,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
             level: &self.level,
             level_start: self.level_start,
             range: start..(start + CHUNK_SIZE).min(range.end),
-            stop: &self.stop,
+            stop_flag: &self.stop,
         });
         for_each_parallel(&mut self.workers, chunks.zip(batches.iter_mut()), |worker, (chunk, batch)| {
             worker.expand_chunk(chunk, wanted, None, batch);
@@ -264,12 +278,12 @@ impl<P: Protocol> BreadthFirstSearch<P> {
         let parts = self.visited.split(self.workers.len());
         for_each_parallel(&mut self.workers, parts, |_, mut part| {
             for batch in batches.iter() {
-                batch.mark_known(&mut part);
+                batch.mark_visited(&mut part);
             }
         });
 
         // 3. Keep only the new states.
-        for_each_parallel(&mut self.workers, batches.iter_mut(), |_, batch| batch.remove_known());
+        for_each_parallel(&mut self.workers, batches.iter_mut(), |_, batch| batch.remove_visited());
     }
 
     /// Adds the new states and the solutions of a batch. If the search ends within the batch, the rest is ignored.
@@ -290,7 +304,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
             self.progress.end = Some(SearchEnd::Found);
             hit.transition_count
         } else if let Some(excess) = first_excess {
-            self.progress.end = Some(SearchEnd::States);
+            self.progress.end = Some(SearchEnd::StateLimit);
             excess.transition_count
         } else {
             batch.transition_count
@@ -307,13 +321,13 @@ impl<P: Protocol> BreadthFirstSearch<P> {
 
     /// Updates the statistics, and ends the search if it uses too much memory.
     fn update_progress(&mut self) {
-        self.progress.found = self.solutions.found;
+        self.progress.met_conditions = self.solutions.found;
         self.progress.states = self.links.len() as u64;
         self.progress.depth = if self.next_level.is_empty() { self.depth } else { self.depth + 1 };
         self.progress.bytes = self.bytes();
 
         if self.progress.end.is_none() && self.progress.bytes > MAX_BYTES {
-            self.progress.end = Some(SearchEnd::Memory);
+            self.progress.end = Some(SearchEnd::MemoryLimit);
         }
     }
 
@@ -342,7 +356,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
 }
 
 /// Whether a hit was found before the first candidate beyond the limit on states, if there is such a candidate.
-fn comes_before(hit: &Hit, first_excess: Option<&Candidate>) -> bool {
+fn comes_before(hit: &GoalHit, first_excess: Option<&Candidate>) -> bool {
     first_excess.is_none_or(|excess| hit.transition_count < excess.transition_count)
 }
 
@@ -386,14 +400,14 @@ impl<P: Protocol> Exploration for BreadthFirstSearch<P> {
         self.progress
     }
 
-    fn found(&self, index: usize) -> Option<Vec<Event>> {
+    fn run_to_condition(&self, index: usize) -> Option<Vec<Event>> {
         match *self.solutions.links.get(index)? {
             Some(link) => {
                 let generator = self.workers[0].generator.clone();
                 Some(replay(generator, &self.start, &self.start_state, &self.moves_to(link), self.reads))
             }
             // The start state meets the condition.
-            None if self.solutions.found.has(index) => Some(Vec::new()),
+            None if self.solutions.found.contains(index) => Some(Vec::new()),
             None => None,
         }
     }

@@ -1,12 +1,12 @@
 //! What a search has computed already, so that it need not run a node twice.
 //!
-//! Each distinct *slot* (a node's state with its disk and timers), message and safety history is *interned*: it gets
+//! Each distinct *host* (a node's state with its disk and timers), message and safety history is *interned*: it gets
 //! a [number](super::numbers), and the search keeps the few details about it that it needs. One of these is its
 //! *digest*, a 128-bit hash of its contents. A move at a node is then two lookups:
 //!
-//! 1. The node's slot and its input give the [`NodeOutcome`]: its new slot and the messages that it sends.
+//! 1. The node's host and its input give the [`NodeOutcome`]: its new host and the messages that it sends.
 //! 2. The safety history and that outcome give the new safety history. If a guarantee has read the other nodes, their
-//!    slots are part of this key too.
+//!    hosts are part of this key too.
 //!
 //! The shared [`Tables`](super::tables::Tables) hold all results, and each thread copies those that it needs.
 //!
@@ -14,8 +14,8 @@
 //! *servers*) as interchangeable, but not its proposers (the *clients*).
 
 use super::hash_tables::Memo;
-use super::numbers::{EventNumber, HistoryNumber, MessageNumber, OutcomeNumber, SlotNumber};
-use super::state::{self, Used};
+use super::numbers::{EventNumber, HistoryNumber, HostNumber, MessageNumber, OutcomeNumber};
+use super::state::{self, BoundUsage};
 use crate::model::{NodeId, NodeSet, Rule};
 use std::sync::Arc;
 
@@ -31,7 +31,7 @@ pub enum Transition {
 
 /// What the search needs to know about an interned node state.
 #[derive(Clone, Copy, Debug)]
-pub struct SlotInfo {
+pub struct HostInfo {
     pub digest: u128,
     pub up: bool,
     /// Whether it is up and not paused.
@@ -39,9 +39,9 @@ pub struct SlotInfo {
     /// Its term, or the highest round that it has used.
     pub epoch: u64,
     /// Whether it sends requests: it is a candidate, a leader or an active proposer.
-    pub is_active: bool,
+    pub sends_requests: bool,
     /// A digest of its state that does not depend on the other nodes' names.
-    pub signature: u128,
+    pub nameless_digest: u128,
     /// For server symmetry: the epoch of its next request.
     pub next_epoch: Option<u64>,
     /// For server symmetry: whether a reply could still affect it.
@@ -55,17 +55,17 @@ pub struct MessageInfo {
     pub from: NodeId,
     pub to: NodeId,
     /// The length of the causal chain that ends with it, if the goal reads that.
-    pub depth: u64,
+    pub causal_depth: u64,
     /// A digest of its content that does not depend on node names.
-    pub signature: u128,
+    pub nameless_digest: u128,
     /// For server symmetry: which endpoint is the server.
-    pub server: Option<NodeId>,
+    pub server_endpoint: Option<NodeId>,
 }
 
 /// An interned part of a state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum StatePart {
-    Slot(SlotNumber),
+    Host(HostNumber),
     Message(MessageNumber),
     History(HistoryNumber),
 }
@@ -74,9 +74,9 @@ pub enum StatePart {
 #[derive(Clone, Debug)]
 pub struct NodeOutcome {
     /// The node's new state.
-    pub slot: SlotNumber,
+    pub host: HostNumber,
     /// The messages that it sent.
-    pub sends: Arc<[MessageNumber]>,
+    pub sent: Arc<[MessageNumber]>,
     /// The rules that it applied.
     pub rules: Arc<[&'static Rule]>,
 }
@@ -85,9 +85,9 @@ pub struct NodeOutcome {
 #[derive(Clone, Copy, Debug)]
 pub struct ExpandedState<'a> {
     /// Its encoding.
-    pub row: &'a [u32],
+    pub encoded: &'a [u32],
     /// The part of `row` that holds the nodes.
-    pub slots: &'a [SlotNumber],
+    pub hosts: &'a [HostNumber],
     /// The nodes that are up and not paused.
     pub live: NodeSet,
 }
@@ -95,21 +95,21 @@ pub struct ExpandedState<'a> {
 impl ExpandedState<'_> {
     /// How much of each bound the run has used so far.
     #[inline]
-    pub fn used(&self) -> Used {
-        Used::of(self.row)
+    pub fn bound_usage(&self) -> BoundUsage {
+        BoundUsage::of(self.encoded)
     }
 
     /// The key for the steps of the node with this index.
     #[inline]
-    pub fn node_key(&self, node_index: usize) -> NodeKey {
-        NodeKey((u64::from(self.slots[node_index]) << u32::BITS) | u64::from(self.live.bits()))
+    pub fn node_key(&self, node_index: usize) -> NodeStepKey {
+        NodeStepKey((u64::from(self.hosts[node_index]) << u32::BITS) | u64::from(self.live.bits()))
     }
 }
 
-/// What a node's step depends on besides its input: its slot, and which nodes are running. They are packed into one
+/// What a node's step depends on besides its input: its host, and which nodes are running. They are packed into one
 /// number, so that they are hashed in one step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct NodeKey(u64);
+pub struct NodeStepKey(u64);
 
 /// A move at a node that is about to be made.
 #[derive(Clone, Copy, Debug)]
@@ -120,14 +120,14 @@ pub struct PendingTransition<'a> {
     pub node_index: usize,
     pub action: Transition,
     /// The usage of the bounds, including this move.
-    pub used: Used,
+    pub bound_usage: BoundUsage,
 }
 
 impl PendingTransition<'_> {
     /// The state of the acting node before the move.
     #[inline]
-    pub fn slot_before(&self) -> SlotNumber {
-        self.from.slots[self.node_index]
+    pub fn host_before(&self) -> HostNumber {
+        self.from.hosts[self.node_index]
     }
 
     /// Only deliveries and events have an outcome, so a move with a message counts as its delivery.
@@ -144,7 +144,7 @@ impl PendingTransition<'_> {
 
     #[inline]
     fn history_key(&self, outcome: OutcomeNumber) -> HistoryKey {
-        HistoryKey { history: state::history(self.from.row), outcome }
+        HistoryKey { history: state::history(self.from.encoded), outcome }
     }
 }
 
@@ -168,7 +168,7 @@ impl InputKey {
 /// Everything that the outcome of a move depends on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct OutcomeKey {
-    node: NodeKey,
+    node: NodeStepKey,
     input: InputKey,
 }
 
@@ -195,43 +195,43 @@ pub struct TransitionResult {
     /// The new safety history.
     pub history: HistoryNumber,
     /// Whether that history depends on the other nodes.
-    pub read_other_nodes: bool,
+    pub depends_on_other_nodes: bool,
 }
 
 /// The digests of a node state that server symmetry needs. A *mark* is a digest in which one node is singled out and
 /// all others are anonymous, so it captures what the state says about that node.
-pub struct SlotMarks<'a> {
+pub struct HostDigests<'a> {
     /// The marks of the whole state, one for each node.
-    pub whole: &'a [u128],
+    pub whole_by_node: &'a [u128],
     /// The marks of the client half, one for each node.
-    pub client: &'a [u128],
+    pub client_role_by_node: &'a [u128],
     /// The digest of the server half.
-    pub server: u128,
+    pub server_role: u128,
 }
 
 /// The interned parts, indexed by their numbers, and the memoized transitions.
 #[derive(Clone, Debug, Default)]
-pub struct KnownStates {
-    pub slots: Vec<SlotInfo>,
+pub struct InternedParts {
+    pub hosts: Vec<HostInfo>,
     pub messages: Vec<MessageInfo>,
     /// The digest of each safety history.
     pub histories: Vec<u128>,
-    /// For server symmetry: the [`SlotMarks`] of all node states, back to back.
-    pub slot_marks: Vec<u128>,
+    /// For server symmetry: the [`HostDigests`] of all node states, back to back.
+    pub host_digests: Vec<u128>,
     /// For server symmetry: one mark per node for each safety history, back to back.
-    pub history_marks: Vec<u128>,
+    pub history_digests: Vec<u128>,
     pub outcomes: Vec<NodeOutcome>,
     /// The outcome of each move that has been made.
     outcome_numbers: Memo<OutcomeKey, OutcomeNumber>,
     next_history: Memo<HistoryKey, NextHistory>,
-    /// The safety histories that depend on the nodes, by key and [digest of all nodes](KnownStates::nodes_digest).
+    /// The safety histories that depend on the nodes, by key and [digest of all nodes](InternedParts::nodes_digest).
     next_history_by_nodes: Memo<(HistoryKey, u128), HistoryNumber>,
 }
 
-impl KnownStates {
+impl InternedParts {
     #[inline]
-    pub fn slot(&self, slot: SlotNumber) -> &SlotInfo {
-        &self.slots[slot as usize]
+    pub fn host(&self, host: HostNumber) -> &HostInfo {
+        &self.hosts[host as usize]
     }
 
     #[inline]
@@ -248,7 +248,7 @@ impl KnownStates {
     #[inline]
     pub fn digest(&self, part: StatePart) -> u128 {
         match part {
-            StatePart::Slot(slot) => self.slot(slot).digest,
+            StatePart::Host(host) => self.host(host).digest,
             StatePart::Message(message) => self.message(message).digest,
             StatePart::History(history) => self.histories[history.index()],
         }
@@ -256,26 +256,26 @@ impl KnownStates {
 
     /// Returns the marks of a node state in a cluster of this size.
     #[inline]
-    pub fn slot_marks(&self, slot: SlotNumber, nodes: usize) -> SlotMarks<'_> {
+    pub fn host_digests(&self, host: HostNumber, nodes: usize) -> HostDigests<'_> {
         // Each state has two marks for each node, followed by one digest.
         let stride = 2 * nodes + 1;
-        let marks = &self.slot_marks[slot as usize * stride..][..stride];
+        let marks = &self.host_digests[host as usize * stride..][..stride];
 
-        let (whole, rest) = marks.split_at(nodes);
-        let (client, server) = rest.split_at(nodes);
-        SlotMarks { whole, client, server: server[0] }
+        let (whole_by_node, rest) = marks.split_at(nodes);
+        let (client_role_by_node, server) = rest.split_at(nodes);
+        HostDigests { whole_by_node, client_role_by_node, server_role: server[0] }
     }
 
     /// Returns the marks of a safety history, one for each node.
-    pub fn history_marks(&self, history: HistoryNumber, nodes: usize) -> &[u128] {
+    pub fn history_digests(&self, history: HistoryNumber, nodes: usize) -> &[u128] {
         let start = history.index() * nodes;
-        &self.history_marks[start..][..nodes]
+        &self.history_digests[start..][..nodes]
     }
 
     /// Returns one digest of all these node states.
     #[inline]
-    pub fn nodes_digest(&self, slots: &[SlotNumber]) -> u128 {
-        slots.iter().map(|slot| self.slot(*slot).digest).fold(0, u128::wrapping_add)
+    pub fn nodes_digest(&self, hosts: &[HostNumber]) -> u128 {
+        hosts.iter().map(|host| self.host(*host).digest).fold(0, u128::wrapping_add)
     }
 
     /// The outcome of a move, if it is known.
@@ -294,24 +294,24 @@ impl KnownStates {
         let key = transition.history_key(outcome);
         match self.next_history.get(&key)? {
             NextHistory::Always(history) => {
-                Some(TransitionResult { outcome, history, read_other_nodes: false })
+                Some(TransitionResult { outcome, history, depends_on_other_nodes: false })
             }
             NextHistory::DependsOnNodes => {
-                let nodes_digest = self.nodes_digest(transition.from.slots);
+                let nodes_digest = self.nodes_digest(transition.from.hosts);
                 let history = self.next_history_by_nodes.get(&(key, nodes_digest))?;
-                Some(TransitionResult { outcome, history, read_other_nodes: true })
+                Some(TransitionResult { outcome, history, depends_on_other_nodes: true })
             }
         }
     }
 
     /// Memoizes the result of a move.
     pub fn insert_result(&mut self, transition: &PendingTransition<'_>, result: TransitionResult) {
-        let TransitionResult { outcome, history, read_other_nodes } = result;
+        let TransitionResult { outcome, history, depends_on_other_nodes } = result;
         self.outcome_numbers.insert(transition.outcome_key(), outcome);
 
         let key = transition.history_key(outcome);
-        if read_other_nodes {
-            let nodes_digest = self.nodes_digest(transition.from.slots);
+        if depends_on_other_nodes {
+            let nodes_digest = self.nodes_digest(transition.from.hosts);
             self.next_history.insert(key, NextHistory::DependsOnNodes);
             self.next_history_by_nodes.insert((key, nodes_digest), history);
         } else {
@@ -320,22 +320,22 @@ impl KnownStates {
     }
 
     /// Copies the parts that have been interned in `shared` since the last call. Memoized transitions are not copied.
-    pub fn sync(&mut self, shared: &KnownStates) {
-        copy_new_items(&mut self.slots, &shared.slots);
+    pub fn sync(&mut self, shared: &InternedParts) {
+        copy_new_items(&mut self.hosts, &shared.hosts);
         copy_new_items(&mut self.messages, &shared.messages);
         copy_new_items(&mut self.histories, &shared.histories);
         copy_new_items(&mut self.outcomes, &shared.outcomes);
-        copy_new_items(&mut self.slot_marks, &shared.slot_marks);
-        copy_new_items(&mut self.history_marks, &shared.history_marks);
+        copy_new_items(&mut self.host_digests, &shared.host_digests);
+        copy_new_items(&mut self.history_digests, &shared.history_digests);
     }
 
     /// Estimates the memory in use.
     pub fn bytes(&self) -> usize {
-        self.slots.capacity() * size_of::<SlotInfo>()
+        self.hosts.capacity() * size_of::<HostInfo>()
             + self.messages.capacity() * size_of::<MessageInfo>()
             + self.histories.capacity() * size_of::<u128>()
             + self.outcomes.capacity() * size_of::<NodeOutcome>()
-            + (self.slot_marks.len() + self.history_marks.len()) * size_of::<u128>()
+            + (self.host_digests.len() + self.history_digests.len()) * size_of::<u128>()
             + self.outcome_numbers.bytes()
             + self.next_history.bytes()
             + self.next_history_by_nodes.bytes()

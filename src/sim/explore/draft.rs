@@ -1,34 +1,37 @@
 //! A buffer in which the successor of a state is put together.
 //!
-//! A search builds millions of successors, so each thread reuses one [`Draft`]. It copies the [encoded
+//! A search builds millions of successors, so each thread reuses one [`StateBuilder`]. It copies the [encoded
 //! state](super::state) into the draft, and then changes what the move changes.
 
-use super::numbers::{HistoryNumber, MessageNumber, SlotNumber};
-use super::state::{CHAIN, Chain, Flight, HISTORY, SENT, SLOTS, Used, set_pending_reply};
+use super::numbers::{HistoryNumber, HostNumber, MessageNumber};
+use super::state::{
+    BoundUsage, Flight, HISTORY_OFFSET, HOSTS_OFFSET, PATH_COUNTERS_OFFSET, PathCounters, SENT_COUNT_OFFSET,
+    set_pending_reply,
+};
 
 /// An encoded state that is being built.
 #[derive(Clone, Debug)]
-pub struct Draft {
+pub struct StateBuilder {
     row: Vec<u32>,
     /// The offset of the messages in flight, which follow the nodes.
     first_flight: usize,
 }
 
-/// A point in the building of a draft, to which [`Draft::roll_back`] returns.
+/// A point in the building of a draft, to which [`StateBuilder::roll_back`] returns.
 #[derive(Clone, Copy)]
 pub struct Checkpoint {
     length: usize,
 }
 
-impl Draft {
+impl StateBuilder {
     /// Creates an empty draft for the states of a cluster with this many nodes.
-    pub fn new(nodes: usize) -> Draft {
-        Draft { row: Vec::new(), first_flight: SLOTS + nodes }
+    pub fn new(nodes: usize) -> StateBuilder {
+        StateBuilder { row: Vec::new(), first_flight: HOSTS_OFFSET + nodes }
     }
 
     /// The encoded state so far.
     #[inline]
-    pub fn row(&self) -> &[u32] {
+    pub fn encoded(&self) -> &[u32] {
         &self.row
     }
 
@@ -48,12 +51,12 @@ impl Draft {
 
     #[inline]
     pub fn set_history(&mut self, history: HistoryNumber) {
-        self.row[HISTORY] = history.word;
+        self.row[HISTORY_OFFSET] = history.word;
     }
 
     #[inline]
-    pub fn set_node(&mut self, node_index: usize, slot: SlotNumber) {
-        self.row[SLOTS + node_index] = slot;
+    pub fn set_node(&mut self, node_index: usize, host: HostNumber) {
+        self.row[HOSTS_OFFSET + node_index] = host;
     }
 
     /// Sets or clears the reply that the next move must deliver.
@@ -64,7 +67,7 @@ impl Draft {
 
     /// Sets how much of each bound the run has used.
     #[inline]
-    pub fn set_used(&mut self, used: Used) {
+    pub fn set_bound_usage(&mut self, used: BoundUsage) {
         used.write_to(&mut self.row);
     }
 
@@ -98,16 +101,16 @@ impl Draft {
 
     /// Counts one more move.
     pub fn count_step(&mut self) {
-        self.row[CHAIN] = Chain::of(&self.row).after_step().word();
+        self.row[PATH_COUNTERS_OFFSET] = PathCounters::of(&self.row).after_step().packed();
     }
 
     /// Counts one more message between two different nodes.
     pub fn count_sent_message(&mut self) {
-        self.row[SENT] += 1;
+        self.row[SENT_COUNT_OFFSET] += 1;
     }
 
     /// Accounts for the delivery of a message that ends a causal chain of this length.
     pub fn count_delivery(&mut self, depth: u32) {
-        self.row[CHAIN] = Chain::of(&self.row).after_delivery(depth).word();
+        self.row[PATH_COUNTERS_OFFSET] = PathCounters::of(&self.row).after_delivery(depth).packed();
     }
 }

@@ -61,7 +61,7 @@ impl EventLayout {
     }
 
     /// Returns how many rows of requests precede the row of a request or of the read.
-    pub fn requests_before(self, event: EventNumber) -> usize {
+    pub fn request_rows_before(self, event: EventNumber) -> usize {
         self.row_index(event).saturating_sub(FIRST_REQUEST_ROW)
     }
 
@@ -72,21 +72,21 @@ impl EventLayout {
 }
 
 /// Returns the events of all rows, in the order of their numbers.
-pub fn initial_events(
+pub fn all_events(
     config: &Config,
     commands: &[Command],
     read: Option<&SearchRead>,
     goal: &dyn SearchGoal,
 ) -> Vec<Event> {
     let mut events = Vec::new();
-    events.extend(config.all().map(Event::Crash));
-    events.extend(config.all().map(Event::Restart));
+    events.extend(config.node_ids().map(Event::Crash));
+    events.extend(config.node_ids().map(Event::Restart));
     for command in commands {
-        let command_for = |node| goal.request_to(node).unwrap_or_else(|| command.clone());
-        events.extend(config.all().map(|node| Event::Request(node, command_for(node))));
+        let command_for = |node| goal.fixed_command_for(node).unwrap_or_else(|| command.clone());
+        events.extend(config.node_ids().map(|node| Event::Request(node, command_for(node))));
     }
     if let Some(read) = read {
-        events.extend(config.all().map(|node| Event::Read(node, read.key.clone(), read.mode)));
+        events.extend(config.node_ids().map(|node| Event::Read(node, read.key.clone(), read.mode)));
     }
     events
 }

@@ -130,12 +130,12 @@ fn shard_of(fingerprint: u128) -> usize {
 }
 
 /// The consecutive shards of the visited set that one thread may write to.
-pub struct VisitedPart<'a> {
+pub struct VisitedShards<'a> {
     first_shard: usize,
     shards: &'a mut [Shard],
 }
 
-impl VisitedPart<'_> {
+impl VisitedShards<'_> {
     /// Adds a fingerprint, and returns whether it was there before. One that belongs to another part is ignored.
     #[inline]
     pub fn visit(&mut self, fingerprint: u128) -> bool {
@@ -166,15 +166,15 @@ impl VisitedPart<'_> {
 
 impl Visited {
     /// The whole set, for a thread that works alone.
-    pub fn whole(&mut self) -> VisitedPart<'_> {
-        VisitedPart { first_shard: 0, shards: &mut self.shards }
+    pub fn all_shards(&mut self) -> VisitedShards<'_> {
+        VisitedShards { first_shard: 0, shards: &mut self.shards }
     }
 
     /// Divides the set into at most `count` parts, which threads can fill at the same time.
-    pub fn split(&mut self, count: usize) -> impl Iterator<Item = VisitedPart<'_>> {
+    pub fn split(&mut self, count: usize) -> impl Iterator<Item = VisitedShards<'_>> {
         let part_size = SHARDS.div_ceil(count);
         let parts = self.shards.chunks_mut(part_size).enumerate();
-        parts.map(move |(index, shards)| VisitedPart { first_shard: index * part_size, shards })
+        parts.map(move |(index, shards)| VisitedShards { first_shard: index * part_size, shards })
     }
 
     /// Returns the memory in use.

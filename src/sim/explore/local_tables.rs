@@ -4,7 +4,9 @@
 //! sends, and the new safety history. A thread looks up every result in its own copy first. It locks the shared
 //! tables only for a result that it has not used before, so threads rarely wait for each other.
 
-use super::cache::{ExpandedState, KnownStates, NodeKey, PendingTransition, StatePart, TransitionResult};
+use super::cache::{
+    ExpandedState, InternedParts, NodeStepKey, PendingTransition, StatePart, TransitionResult,
+};
 use super::hash_tables::Memo;
 use super::numbers::{HistoryNumber, OutcomeNumber};
 use super::tables::{Tables, TimeoutMove};
@@ -31,17 +33,17 @@ impl<P: Protocol> SharedTables<P> {
 #[derive(Clone, Debug)]
 pub struct LocalTables<P: Protocol> {
     pub shared: SharedTables<P>,
-    pub known: KnownStates,
+    pub interned: InternedParts,
     renamed_digests: Memo<(StatePart, NodeRenaming), u128>,
     /// The possible timeouts of a node in each situation.
-    timeouts: Memo<NodeKey, Arc<[TimeoutMove]>>,
+    timeouts: Memo<NodeStepKey, Arc<[TimeoutMove]>>,
 }
 
 impl<P: Protocol> LocalTables<P> {
     pub fn new(shared: &SharedTables<P>) -> LocalTables<P> {
         LocalTables {
             shared: shared.clone(),
-            known: shared.lock().known.clone(),
+            interned: shared.lock().interned.clone(),
             renamed_digests: Memo::default(),
             timeouts: Memo::default(),
         }
@@ -49,7 +51,7 @@ impl<P: Protocol> LocalTables<P> {
 
     /// Copies what other threads have added. Call this before reading states that they generated.
     pub fn sync(&mut self) {
-        self.known.sync(&self.shared.lock().known);
+        self.interned.sync(&self.shared.lock().interned);
     }
 
     /// Returns the digest of a part under a renaming of the nodes.
@@ -65,7 +67,7 @@ impl<P: Protocol> LocalTables<P> {
     /// Returns the number of a move's outcome.
     #[inline]
     pub fn outcome_of(&mut self, transition: &PendingTransition<'_>) -> OutcomeNumber {
-        match self.known.outcome_of(transition) {
+        match self.interned.outcome_of(transition) {
             Some(outcome) => outcome,
             None => self.fetch_result(transition).outcome,
         }
@@ -78,7 +80,7 @@ impl<P: Protocol> LocalTables<P> {
         transition: &PendingTransition<'_>,
         outcome: OutcomeNumber,
     ) -> HistoryNumber {
-        match self.known.result(transition, outcome) {
+        match self.interned.result(transition, outcome) {
             Some(result) => result.history,
             None => self.fetch_result(transition).history,
         }
@@ -88,8 +90,8 @@ impl<P: Protocol> LocalTables<P> {
     #[cold]
     fn fetch_result(&mut self, transition: &PendingTransition<'_>) -> TransitionResult {
         let mut tables = self.shared.lock();
-        let outcome = tables.known.outcome_of(transition);
-        let known_result = outcome.and_then(|outcome| tables.known.result(transition, outcome));
+        let outcome = tables.interned.outcome_of(transition);
+        let known_result = outcome.and_then(|outcome| tables.interned.result(transition, outcome));
 
         let result = match known_result {
             Some(result) => result,
@@ -104,8 +106,8 @@ impl<P: Protocol> LocalTables<P> {
             }
         };
 
-        self.known.sync(&tables.known);
-        self.known.insert_result(transition, result);
+        self.interned.sync(&tables.interned);
+        self.interned.insert_result(transition, result);
         result
     }
 
@@ -116,12 +118,12 @@ impl<P: Protocol> LocalTables<P> {
             return timeouts;
         }
 
-        let timeouts = self.shared.lock().timeouts(state.row, node_index);
+        let timeouts = self.shared.lock().timeouts(state.encoded, node_index);
         self.timeouts.insert(key, timeouts)
     }
 
     /// Estimates the memory in use, without the shared tables.
     pub fn bytes(&self) -> usize {
-        self.known.bytes() + self.renamed_digests.bytes() + self.timeouts.bytes()
+        self.interned.bytes() + self.renamed_digests.bytes() + self.timeouts.bytes()
     }
 }

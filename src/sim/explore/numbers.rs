@@ -5,7 +5,7 @@
 
 /// The number of a node's state. It is a plain word, because the numbers of all nodes are read in place, as a slice
 /// of an encoded state.
-pub type SlotNumber = u32;
+pub type HostNumber = u32;
 
 /// Defines the type of an index into one list.
 macro_rules! number_type {

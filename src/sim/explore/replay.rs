@@ -4,7 +4,7 @@
 //! again, on the encoded state and on a real cluster side by side. The encoded state says what each move is, and the
 //! cluster supplies the ids of the messages.
 
-use super::Reads;
+use super::GoalDependencies;
 use super::cache::Transition;
 use super::moves::MoveGenerator;
 use super::numbers::MessageNumber;
@@ -21,7 +21,7 @@ pub fn replay<P: Protocol>(
     start: &Cluster<P>,
     start_state: &[u32],
     moves: &[usize],
-    reads: Reads,
+    dependencies: GoalDependencies,
 ) -> Vec<Event> {
     generator.tables.sync();
 
@@ -31,7 +31,7 @@ pub fn replay<P: Protocol>(
     for (depth, &move_index) in moves.iter().enumerate() {
         generator.depth = depth as u32;
         generator.expand(&state);
-        state = generator.states.state(move_index).to_vec();
+        state = generator.successor_states.state(move_index).to_vec();
 
         let action = generator.successors[move_index].action;
         let event = event_for(action, &cluster, &generator.tables.shared.lock());
@@ -41,7 +41,7 @@ pub fn replay<P: Protocol>(
     }
 
     // A goal that reads the messages in flight must find the same ones in the real cluster.
-    if reads.messages {
+    if dependencies.messages {
         events.extend(drops_of_discarded_messages(&state, &cluster, &generator.tables.shared.lock()));
     }
     events
@@ -59,7 +59,7 @@ fn event_for<P: Protocol>(action: Transition, cluster: &Cluster<P>, tables: &Tab
 
 /// Finds an interned message in the real cluster. Of two equal messages, the older one is used.
 fn message_id<P: Protocol>(message: MessageNumber, cluster: &Cluster<P>, tables: &Tables<P>) -> MessageId {
-    let digest = tables.known.message(message).digest;
+    let digest = tables.interned.message(message).digest;
 
     let network = &cluster.network;
     let flight = network
@@ -77,7 +77,7 @@ fn drops_of_discarded_messages<P: Protocol>(
     tables: &Tables<P>,
 ) -> Vec<Event> {
     let mut kept_digests: Vec<u128> = flights(state, cluster.nodes.len())
-        .map(|flight| tables.known.message(flight.message).digest)
+        .map(|flight| tables.interned.message(flight.message).digest)
         .collect();
 
     // Each message that the search has kept accounts for one equal message of the cluster.

@@ -1,4 +1,4 @@
-//! Symmetry reduction for protocols in which only [servers](Symmetry::Servers) are interchangeable.
+//! Symmetry reduction for protocols in which only [servers](Symmetry::ServerRoles) are interchangeable.
 //!
 //! In Paxos, a node has two halves. Its proposer, the *client* half, has its name in each ballot, so it cannot be
 //! renamed. Its acceptor, the *server* half, is anonymous: it does not matter whether n1 or n2 has promised a ballot.
@@ -14,11 +14,11 @@
 //! A node that may still start a round or crash depends on its own server half, so it is not split.
 
 use super::cache::MessageInfo;
-use super::fingerprint::{RECEIVER_FACTOR, SENDER_FACTOR, USED_FACTOR, add_weighted, delivery_factor};
+use super::fingerprint::{BOUND_USAGE_FACTOR, RECEIVER_FACTOR, SENDER_FACTOR, add_weighted, delivery_factor};
 use super::moves::{MoveGenerator, node_at};
-use super::numbers::SlotNumber;
-use super::state::{self, Counter, Delivery, Used, flights};
-use super::{Bounds, Reads};
+use super::numbers::HostNumber;
+use super::state::{self, BoundUsage, Counter, DeliveryWindow, flights};
+use super::{Bounds, GoalDependencies};
 use crate::model::{MAX_NODES, NodeSet};
 use crate::protocol::{Protocol, Symmetry};
 use crate::sim::cluster::Cluster;
@@ -32,30 +32,30 @@ type Signatures = [u128; MAX_NODES as usize];
 /// round would have to start a higher one, so only untouched nodes can get a request. Nothing that has happened
 /// elsewhere affects such a node, so its request could just as well have come first. The order of the requests is
 /// irrelevant if the goal is symmetric in the client values.
-pub fn requests_at_start<P: Protocol>(
+pub fn can_make_requests_at_start<P: Protocol>(
     start: &Cluster<P>,
     bounds: &Bounds,
-    reads: Reads,
+    dependencies: GoalDependencies,
     symmetry: Symmetry,
 ) -> bool {
-    if symmetry != Symmetry::Servers || !reads.is_symmetric_in_values() {
+    if symmetry != Symmetry::ServerRoles || !dependencies.is_symmetric_in_values() {
         return false;
     }
     let Some(max_round) = bounds.max_epoch() else { return false };
 
     let is_undisturbed = bounds.crashes == Some(0) && start.network.in_flight.is_empty();
-    is_undisturbed && start.nodes.iter().all(|slot| slot.up && slot.node.next_epoch() == Some(max_round))
+    is_undisturbed && start.nodes.iter().all(|host| host.up && host.node.next_epoch() == Some(max_round))
 }
 
 impl<P: Protocol> MoveGenerator<P> {
     /// Returns the fingerprint of a state with interchangeable servers.
-    pub fn server_fingerprint(&self, state: &[u32]) -> u128 {
-        let known = &self.tables.known;
-        let mut sum = u128::from(Used::of(state).bits()).wrapping_mul(USED_FACTOR);
+    pub fn server_symmetric_fingerprint(&self, state: &[u32]) -> u128 {
+        let known = &self.tables.interned;
+        let mut sum = u128::from(BoundUsage::of(state).bits()).wrapping_mul(BOUND_USAGE_FACTOR);
 
         // 1. Collect what the safety history and the nodes say about each server.
         let mut signatures = Signatures::default();
-        add_marks(&mut signatures, known.history_marks(state::history(state), self.nodes));
+        add_marks(&mut signatures, known.history_digests(state::history(state), self.nodes));
         let idle_clients = self.add_node_marks(state, &mut signatures);
 
         // 2. Add each message to the signature of its server. `for_each` is faster than a loop on a chained iterator.
@@ -66,8 +66,10 @@ impl<P: Protocol> MoveGenerator<P> {
             }
 
             let factor = delivery_factor(flight.delivery);
-            match message.server {
-                Some(server) => add_weighted(&mut signatures[server.index()], message.signature, factor),
+            match message.server_endpoint {
+                Some(server) => {
+                    add_weighted(&mut signatures[server.index()], message.nameless_digest, factor)
+                }
                 None => add_weighted(&mut sum, message.digest, factor),
             }
         });
@@ -83,21 +85,21 @@ impl<P: Protocol> MoveGenerator<P> {
     /// will start nothing and ignore all replies.
     #[inline]
     fn add_node_marks(&self, state: &[u32], signatures: &mut Signatures) -> NodeSet {
-        let known = &self.tables.known;
-        let slots = self.slots(state);
-        let used = Used::of(state);
+        let known = &self.tables.interned;
+        let hosts = self.hosts(state);
+        let used = BoundUsage::of(state);
 
         let mut idle_clients = NodeSet::default();
-        for (index, slot) in slots.iter().enumerate() {
-            let marks = known.slot_marks(*slot, self.nodes);
-            if self.must_stay_whole(index, slots, used) {
-                add_marks(signatures, marks.whole);
+        for (index, host) in hosts.iter().enumerate() {
+            let marks = known.host_digests(*host, self.nodes);
+            if self.must_stay_whole(index, hosts, used) {
+                add_marks(signatures, marks.whole_by_node);
                 continue;
             }
 
-            signatures[index] = signatures[index].wrapping_add(marks.server);
-            if known.slot(*slot).handles_replies {
-                add_marks(signatures, marks.client);
+            signatures[index] = signatures[index].wrapping_add(marks.server_role);
+            if known.host(*host).handles_replies {
+                add_marks(signatures, marks.client_role_by_node);
             } else {
                 idle_clients.insert(node_at(index));
             }
@@ -106,16 +108,16 @@ impl<P: Protocol> MoveGenerator<P> {
     }
 
     /// Whether a node cannot be split into halves, because it is not running or may still start a round or crash.
-    fn must_stay_whole(&self, index: usize, slots: &[SlotNumber], used: Used) -> bool {
-        let node = self.tables.known.slot(slots[index]);
+    fn must_stay_whole(&self, index: usize, hosts: &[HostNumber], used: BoundUsage) -> bool {
+        let node = self.tables.interned.host(hosts[index]);
         let bounds = &self.bounds;
 
         // An active node starts its next round after a timeout, and an idle one after a request. The state is a
         // successor of the one that is being expanded, and so one level deeper.
-        let may_be_triggered = if node.is_active {
+        let may_be_triggered = if node.sends_requests {
             used.has_left(Counter::Timeouts(index), bounds.timeouts)
         } else {
-            self.may_receive_request(index, slots, used, self.depth + 1)
+            self.may_receive_request(index, hosts, used, self.depth + 1)
                 && used.has_left(Counter::Requests, bounds.requests)
         };
         let has_round_left =
@@ -129,12 +131,12 @@ impl<P: Protocol> MoveGenerator<P> {
 /// Whether a message goes to an idle client, which will ignore it. A pending reply still matters, because it determines
 /// the next move.
 #[inline]
-fn is_irrelevant(message: &MessageInfo, delivery: Delivery, idle_clients: NodeSet) -> bool {
-    let is_for_client = message.server != Some(message.to);
-    delivery != Delivery::Next && is_for_client && idle_clients.contains(message.to)
+fn is_irrelevant(message: &MessageInfo, delivery: DeliveryWindow, idle_clients: NodeSet) -> bool {
+    let is_for_client = message.server_endpoint != Some(message.to);
+    delivery != DeliveryWindow::Next && is_for_client && idle_clients.contains(message.to)
 }
 
-/// Adds each server's [mark](super::cache::SlotMarks) to its signature.
+/// Adds each server's [mark](super::cache::HostDigests) to its signature.
 #[inline]
 fn add_marks(signatures: &mut Signatures, marks: &[u128]) {
     for (signature, mark) in signatures.iter_mut().zip(marks) {

@@ -3,10 +3,12 @@
 //! The [encoding](super::state) is a row of numbers, which stand for the safety history, the nodes and the messages
 //! in flight.
 
-use super::digest::StrippedSlot;
-use super::state::{CHAIN, Delivery, Flight, HISTORY, SENT, SLOTS};
+use super::digest::StrippedHost;
+use super::state::{
+    DeliveryWindow, Flight, HISTORY_OFFSET, HOSTS_OFFSET, PATH_COUNTERS_OFFSET, SENT_COUNT_OFFSET,
+};
 use super::tables::Tables;
-use super::{Bounds, Reads, SearchGoal};
+use super::{Bounds, GoalDependencies, SearchGoal};
 use crate::model::{Command, NodeRenaming, SearchRead, Store};
 use crate::protocol::Protocol;
 use crate::sim::Simulation;
@@ -25,9 +27,10 @@ pub fn prepare_start<P: Protocol>(start: &Cluster<P>, bounds: &Bounds, goal: &dy
     start.checks_guarantees = goal.reads_guarantees();
 
     // The read asks for the key that was written last.
-    let last_write = start.clients().newest().find(|(_, request)| !request.is_read());
-    let key = Command::from(last_write.map_or(DEFAULT_KEY, |(_, request)| Store::key(&request.command)));
-    start.safety.read = bounds.read.map(|mode| SearchRead::new(key, mode));
+    let last_write = start.clients().newest_first().find(|(_, request)| !request.is_read());
+    let key =
+        Command::from(last_write.map_or(DEFAULT_KEY, |(_, request)| Store::key_written_by(&request.command)));
+    start.safety.search_read = bounds.read_mode.map(|mode| SearchRead::new(key, mode));
 
     start.safety.clients = if goal.reads_clients() { Some(start.clients().clone()) } else { None };
     start
@@ -38,7 +41,7 @@ pub fn client_commands<P: Protocol>(start: &Cluster<P>, bounds: &Bounds) -> Vec<
     let mut commands = Vec::new();
     for number in 1..=MAX_COMMANDS {
         // If there is a read, the requests write to its key, so that it has something to observe.
-        let command = Command::from(match &start.safety.read {
+        let command = Command::from(match &start.safety.search_read {
             Some(read) => format!("{}={number}", read.key),
             None => P::PROFILE.search_command(number),
         });
@@ -47,26 +50,30 @@ pub fn client_commands<P: Protocol>(start: &Cluster<P>, bounds: &Bounds) -> Vec<
         }
     }
 
-    commands.truncate(bounds.requests.unwrap_or(Bounds::MOST) as usize);
+    commands.truncate(bounds.requests.unwrap_or(Bounds::MAX_COUNT) as usize);
     commands
 }
 
 /// Interns the parts of the start state, and returns its encoding.
-pub fn encode_start<P: Protocol>(start: &Cluster<P>, reads: Reads, tables: &mut Tables<P>) -> Vec<u32> {
-    let mut state = vec![0; SLOTS];
-    let history_digest = start.safety.digest(reads.rules, NodeRenaming::OWN);
-    state[HISTORY] = tables.intern_history(start.safety.clone(), history_digest).word;
-    if reads.counts {
-        state[SENT] = start.network.sent as u32;
-        state[CHAIN] = start.depth as u32;
+pub fn encode_start<P: Protocol>(
+    start: &Cluster<P>,
+    dependencies: GoalDependencies,
+    tables: &mut Tables<P>,
+) -> Vec<u32> {
+    let mut state = vec![0; HOSTS_OFFSET];
+    let history_digest = start.safety.digest(dependencies.applied_rules, NodeRenaming::IDENTITY);
+    state[HISTORY_OFFSET] = tables.intern_history(start.safety.clone(), history_digest).word;
+    if dependencies.step_and_message_counts {
+        state[SENT_COUNT_OFFSET] = start.network.sent_count as u32;
+        state[PATH_COUNTERS_OFFSET] = start.depth as u32;
     }
 
-    for slot in &start.nodes {
-        state.push(tables.intern_slot(StrippedSlot::new(slot, reads)));
+    for host in &start.nodes {
+        state.push(tables.intern_host(StrippedHost::new(host, dependencies)));
     }
     for flight in &start.network.in_flight {
         let message = tables.intern_message(&flight.envelope, &start.network);
-        let delivery = if flight.held { Delivery::Held } else { Delivery::AnyTime };
+        let delivery = if flight.held { DeliveryWindow::Held } else { DeliveryWindow::AnyTime };
         state.push(Flight { message, delivery }.pack());
     }
     state

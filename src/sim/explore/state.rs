@@ -9,29 +9,29 @@
 //!
 //! - `history` is the safety history, against which the guarantees are checked.
 //! - `reply` is the *pending reply*: a message that the very next move must deliver. Often there is none.
-//! - `used` says how much of each bound the run has used up, such as one of two crashes ([`Used`]).
-//! - `sent` and `chain` count messages, steps and message delays ([`Chain`]), if the goal reads those counts.
-//! - A node's word is the number of its *slot*: its state together with its disk and timers.
+//! - `used` says how much of each bound the run has used up, such as one of two crashes ([`BoundUsage`]).
+//! - `sent` and `chain` count messages, steps and message delays ([`PathCounters`]), if the goal reads those counts.
+//! - A node's word is the number of its *host*: its state together with its disk and timers.
 //! - A message's word is a packed [`Flight`].
 //!
-//! The constants below are the offsets into such a row. A [`Frontier`] stores many rows back to back.
+//! The constants below are the offsets into such a row. A [`StateList`] stores many rows back to back.
 
 use super::Bounds;
-use super::numbers::{HistoryNumber, MessageNumber, SlotNumber};
+use super::numbers::{HistoryNumber, HostNumber, MessageNumber};
 use crate::model::{MAX_NODES, NodeId, NodeRenaming};
 
 /// The offset of the safety history.
-pub const HISTORY: usize = 0;
+pub const HISTORY_OFFSET: usize = 0;
 /// The offset of the reply that is delivered next: its number plus 1, or [`NO_REPLY`].
 const REPLY: usize = 1;
-/// The offset of the two words of [`Used`].
+/// The offset of the two words of [`BoundUsage`].
 const USED: usize = 2;
 /// The offset of the number of messages sent. It stays 0 unless the goal reads counts.
-pub const SENT: usize = 4;
-/// The offset of the [`Chain`]. It stays 0 unless the goal reads counts.
-pub const CHAIN: usize = 5;
+pub const SENT_COUNT_OFFSET: usize = 4;
+/// The offset of the [`PathCounters`]. It stays 0 unless the goal reads counts.
+pub const PATH_COUNTERS_OFFSET: usize = 5;
 /// The offset of the first node.
-pub const SLOTS: usize = 6;
+pub const HOSTS_OFFSET: usize = 6;
 
 /// The word at [`REPLY`] if no reply is pending.
 const NO_REPLY: u32 = 0;
@@ -39,19 +39,19 @@ const NO_REPLY: u32 = 0;
 /// Returns the safety history of a state.
 #[inline]
 pub fn history(state: &[u32]) -> HistoryNumber {
-    HistoryNumber { word: state[HISTORY] }
+    HistoryNumber { word: state[HISTORY_OFFSET] }
 }
 
 /// Returns the state of each node, in a state with this many nodes.
 #[inline]
-pub fn slots(state: &[u32], nodes: usize) -> &[SlotNumber] {
-    &state[SLOTS..][..nodes]
+pub fn hosts(state: &[u32], nodes: usize) -> &[HostNumber] {
+    &state[HOSTS_OFFSET..][..nodes]
 }
 
 /// Returns the [packed](Flight::pack) messages in flight in a state with this many nodes, without a pending reply.
 #[inline]
 pub fn packed_flights(state: &[u32], nodes: usize) -> &[u32] {
-    &state[SLOTS + nodes..]
+    &state[HOSTS_OFFSET + nodes..]
 }
 
 /// Returns the reply that must be delivered next, if there is one.
@@ -69,46 +69,46 @@ pub fn set_pending_reply(state: &mut [u32], reply: Option<MessageNumber>) {
 
 /// Two counters in one word: the steps of the search in the upper half, and the message delays in the lower half.
 #[derive(Clone, Copy, Debug)]
-pub struct Chain(u32);
+pub struct PathCounters(u32);
 
-impl Chain {
+impl PathCounters {
     const DELAY_BITS: u32 = 16;
-    const DELAY_MASK: u32 = (1 << Chain::DELAY_BITS) - 1;
+    const DELAY_MASK: u32 = (1 << PathCounters::DELAY_BITS) - 1;
 
     /// Reads the counters of a state.
-    pub fn of(state: &[u32]) -> Chain {
-        Chain(state[CHAIN])
+    pub fn of(state: &[u32]) -> PathCounters {
+        PathCounters(state[PATH_COUNTERS_OFFSET])
     }
 
     /// Both counters, as they are stored in a state.
-    pub fn word(self) -> u32 {
+    pub fn packed(self) -> u32 {
         self.0
     }
 
     /// The number of moves since the start of the search.
     pub fn steps(self) -> u32 {
-        self.0 >> Chain::DELAY_BITS
+        self.0 >> PathCounters::DELAY_BITS
     }
 
     /// The length of the longest causal chain of messages.
-    pub fn delays(self) -> u32 {
-        self.0 & Chain::DELAY_MASK
+    pub fn message_delays(self) -> u32 {
+        self.0 & PathCounters::DELAY_MASK
     }
 
     /// Counts one more move.
-    pub fn after_step(self) -> Chain {
-        Chain(self.0 + (1 << Chain::DELAY_BITS))
+    pub fn after_step(self) -> PathCounters {
+        PathCounters(self.0 + (1 << PathCounters::DELAY_BITS))
     }
 
     /// Accounts for the delivery of a message that ends a causal chain of this length.
-    pub fn after_delivery(self, depth: u32) -> Chain {
-        Chain((self.0 & !Chain::DELAY_MASK) | self.delays().max(depth))
+    pub fn after_delivery(self, depth: u32) -> PathCounters {
+        PathCounters((self.0 & !PathCounters::DELAY_MASK) | self.message_delays().max(depth))
     }
 }
 
 /// When a message in flight may be delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Delivery {
+pub enum DeliveryWindow {
     /// At any time until its sender supersedes it, as by sending a newer request to the same receiver.
     UntilSuperseded = 0,
     /// At any time.
@@ -123,7 +123,7 @@ pub enum Delivery {
 #[derive(Clone, Copy, Debug)]
 pub struct Flight {
     pub message: MessageNumber,
-    pub delivery: Delivery,
+    pub delivery: DeliveryWindow,
 }
 
 impl Flight {
@@ -131,7 +131,7 @@ impl Flight {
 
     /// Returns a message that may be delivered at any time.
     pub fn any_time(message: MessageNumber) -> Flight {
-        Flight { message, delivery: Delivery::AnyTime }
+        Flight { message, delivery: DeliveryWindow::AnyTime }
     }
 
     /// Encodes the message as one word of a state.
@@ -140,14 +140,14 @@ impl Flight {
         (self.message.word << Flight::DELIVERY_BITS) | self.delivery as u32
     }
 
-    /// Decodes a word of a state. Its two lowest bits are the [`Delivery`], and the others the message.
+    /// Decodes a word of a state. Its two lowest bits are the [`DeliveryWindow`], and the others the message.
     #[inline]
     pub fn unpack(word: u32) -> Flight {
         let delivery = match word % (1 << Flight::DELIVERY_BITS) {
-            0 => Delivery::UntilSuperseded,
-            1 => Delivery::AnyTime,
-            2 => Delivery::Held,
-            _ => Delivery::Next,
+            0 => DeliveryWindow::UntilSuperseded,
+            1 => DeliveryWindow::AnyTime,
+            2 => DeliveryWindow::Held,
+            _ => DeliveryWindow::Next,
         };
         Flight { message: MessageNumber { word: word >> Flight::DELIVERY_BITS }, delivery }
     }
@@ -156,15 +156,15 @@ impl Flight {
 /// Iterates over the messages in flight in a state with this many nodes, including a pending reply.
 #[inline]
 pub fn flights(state: &[u32], nodes: usize) -> impl Iterator<Item = Flight> {
-    let reply = pending_reply(state).map(|message| Flight { message, delivery: Delivery::Next });
+    let reply = pending_reply(state).map(|message| Flight { message, delivery: DeliveryWindow::Next });
     packed_flights(state, nodes).iter().map(|word| Flight::unpack(*word)).chain(reply)
 }
 
 /// How much of each bound a run has used, as sixteen counters of four bits.
 #[derive(Clone, Copy, Debug)]
-pub struct Used(u64);
+pub struct BoundUsage(u64);
 
-/// One of the counters of [`Used`].
+/// One of the counters of [`BoundUsage`].
 #[derive(Clone, Copy)]
 pub enum Counter {
     /// The timeouts of the node with this index.
@@ -175,7 +175,7 @@ pub enum Counter {
     Drops,
     Duplicates,
     /// The messages that were delayed instead of dropped.
-    Late,
+    LateMessages,
     Reads,
 }
 
@@ -192,18 +192,18 @@ impl Counter {
             Counter::Crashes => 11,
             Counter::Drops => 12,
             Counter::Duplicates => 13,
-            Counter::Late => 14,
+            Counter::LateMessages => 14,
             Counter::Reads => 15,
         };
         index * Counter::BITS
     }
 }
 
-impl Used {
+impl BoundUsage {
     /// Reads the counters of a state.
     #[inline]
-    pub fn of(state: &[u32]) -> Used {
-        Used(u64::from(state[USED]) | (u64::from(state[USED + 1]) << u32::BITS))
+    pub fn of(state: &[u32]) -> BoundUsage {
+        BoundUsage(u64::from(state[USED]) | (u64::from(state[USED + 1]) << u32::BITS))
     }
 
     /// All counters as one number, for hashing.
@@ -220,38 +220,38 @@ impl Used {
     }
 
     /// Moves each node's count of timeouts to the counter of its new name.
-    pub fn renamed(self, renaming: NodeRenaming) -> Used {
+    pub fn renamed(self, renaming: NodeRenaming) -> BoundUsage {
         let mut timeouts = 0;
         for node in NodeId::all(MAX_NODES) {
             let count = self.count(Counter::Timeouts(node.index()));
-            let new_index = usize::from(renaming.of(node) - 1);
+            let new_index = usize::from(renaming.new_name(node) - 1);
             timeouts += count << Counter::Timeouts(new_index).shift();
         }
 
         let other_counters = self.0 & (u64::MAX << Counter::Requests.shift());
-        Used(other_counters | timeouts)
+        BoundUsage(other_counters | timeouts)
     }
 
     /// Returns the value of a counter. Its largest value has all four bits set, and so serves as the mask.
     #[inline]
     pub fn count(self, counter: Counter) -> u64 {
-        (self.0 >> counter.shift()) & Bounds::MOST
+        (self.0 >> counter.shift()) & Bounds::MAX_COUNT
     }
 
     /// Adds 1 to a counter, or returns `None` if that would exceed `max`. Unlimited bounds are not counted.
     #[inline]
-    pub fn spend(self, counter: Counter, max: Option<u64>) -> Option<Used> {
+    pub fn spend(self, counter: Counter, max: Option<u64>) -> Option<BoundUsage> {
         self.spend_many(counter, 1, max)
     }
 
-    /// Like [`Used::spend`], for any amount.
+    /// Like [`BoundUsage::spend`], for any amount.
     #[inline]
-    pub fn spend_many(self, counter: Counter, amount: u64, max: Option<u64>) -> Option<Used> {
+    pub fn spend_many(self, counter: Counter, amount: u64, max: Option<u64>) -> Option<BoundUsage> {
         let Some(max) = max else { return Some(self) };
         if self.count(counter) + amount > max {
             return None;
         }
-        Some(Used(self.0 + (amount << counter.shift())))
+        Some(BoundUsage(self.0 + (amount << counter.shift())))
     }
 
     /// Whether a counter can be increased once more.
@@ -263,13 +263,13 @@ impl Used {
 
 /// A list of encoded states in one contiguous buffer.
 #[derive(Clone, Debug, Default)]
-pub struct Frontier {
+pub struct StateList {
     words: Vec<u32>,
     /// For each state, the index in `words` at which it ends.
     ends: Vec<usize>,
 }
 
-impl Frontier {
+impl StateList {
     pub fn len(&self) -> usize {
         self.ends.len()
     }
@@ -297,7 +297,7 @@ impl Frontier {
     }
 
     /// Appends the first `count` states of another list.
-    pub fn extend(&mut self, other: &Frontier, count: usize) {
+    pub fn extend(&mut self, other: &StateList, count: usize) {
         let offset = self.words.len();
         let ends = &other.ends[..count];
         let word_count = ends.last().copied().unwrap_or(0);

@@ -1,7 +1,7 @@
 //! Parses the commands that change the members of a cluster: `add`, `members` and `force`.
 
-use super::parse::{CommandWords, Grammar, Word, rest, wrong};
-use super::{MemberChange, Placed, ScriptCommand};
+use super::parse::{CommandWords, Grammar, Word, error_at, expect_rest};
+use super::{LocatedText, MemberChange, ScriptCommand};
 use crate::model::{AdminCommand, Diagnostic, Event};
 
 /// The suffix that marks a learner in a list of members.
@@ -12,18 +12,20 @@ const MEMBERS: &str = "members=";
 impl Grammar {
     /// Parses `n4` or `n4 learner`. The node is not checked against the cluster size.
     pub(super) fn add(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let node = self.with_all_nodes().need_node(words)?;
+        let node = self.with_all_nodes().expect_node(words)?;
         match words.next() {
-            None => Ok(ScriptCommand::Add(node)),
-            Some(word) if word.text == "learner" => Ok(ScriptCommand::Members(MemberChange::Learner(node))),
-            Some(word) => Err(wrong("error.too-much", word).nearest(word.text, ["learner"])),
+            None => Ok(ScriptCommand::AddNode(node)),
+            Some(word) if word.text == "learner" => {
+                Ok(ScriptCommand::Members(MemberChange::MakeLearner(node)))
+            }
+            Some(word) => Err(error_at("error.too-much", word).suggest_nearest(word.text, ["learner"])),
         }
     }
 
     /// Parses `n1,n2,n3`, with an optional `members=`. Without a list, the members are shown.
     pub(super) fn members(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let Ok(argument) = rest(words, "members") else {
-            return Ok(ScriptCommand::Show(Some(Placed { text: "members".into(), column: 1 })));
+        let Ok(argument) = expect_rest(words, "members") else {
+            return Ok(ScriptCommand::Show(Some(LocatedText { text: "members".into(), column: 1 })));
         };
         let list = member_list(&argument);
 
@@ -33,29 +35,29 @@ impl Grammar {
         for item in list.text.split(',') {
             let member = item.trim();
             let name = member.strip_suffix(LEARNER).unwrap_or(member);
-            let node = self.node(Word { text: name, column })?;
+            let node = self.parse_node(Word { text: name, column })?;
 
             members.push(format!("{node}{}", &member[name.len()..]));
             column += item.chars().count() + 1;
         }
-        Ok(ScriptCommand::Members(MemberChange::List(members.join(","))))
+        Ok(ScriptCommand::Members(MemberChange::SetAll(members.join(","))))
     }
 
     /// Parses `n1 members=n1,n2`, or only the list.
     pub(super) fn force(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let node = self.need_node(words)?;
-        let argument = rest(words, "members")?;
+        let node = self.expect_node(words)?;
+        let argument = expect_rest(words, "members")?;
 
         let list = member_list(&argument);
         if list.text.contains('=') {
-            return Err(wrong("error.members", list));
+            return Err(error_at("error.members", list));
         }
-        Ok(Event::Order(node, AdminCommand::Force(self.node_set(list)?)).into())
+        Ok(Event::Admin(node, AdminCommand::ForceMembers(self.node_set(list)?)).into())
     }
 }
 
 /// Returns a list of members without the optional `members=` before it.
-fn member_list(argument: &Placed) -> Word<'_> {
+fn member_list(argument: &LocatedText) -> Word<'_> {
     match argument.text.strip_prefix(MEMBERS) {
         Some(text) => Word { text, column: argument.column + MEMBERS.len() },
         None => argument.as_word(),

@@ -4,9 +4,9 @@
 //! each one request, and `given n1 2255` is one entry. Stored scripts may rely on that. The command therefore runs as it
 //! is, and the user gets a note.
 
-use super::parse::{Grammar, first_word, parse, stored_verb};
-use super::{InitialFields, ScriptCommand, terms_of};
-use crate::model::lookalike::fold;
+use super::parse::{Grammar, canonical_verb, first_word, parse};
+use super::{InitialFields, ScriptCommand, abbreviate_log};
+use crate::model::lookalike::fold_to_ascii;
 use crate::model::text::join;
 use crate::model::{Event, NodeId, UiText};
 
@@ -19,13 +19,13 @@ const BALLOT_NAMES: [&str; 6] = ["ballot", "round", "number", "n", "id", "propos
 impl Grammar {
     /// A note for a request whose value seems to include another command, a ballot number or quotes around it, and for
     /// a given log that seems to lack its commas.
-    pub(crate) fn misplaced_syntax(&self, command: &ScriptCommand) -> Option<UiText> {
+    pub(crate) fn misplaced_syntax_note(&self, command: &ScriptCommand) -> Option<UiText> {
         if let ScriptCommand::Given(nodes) = command {
             return nodes.iter().find_map(|(node, fields)| terms_without_commas(*node, fields));
         }
 
         let ScriptCommand::Event(Event::Request(node, value)) = command else { return None };
-        let text = fold(value);
+        let text = fold_to_ascii(value);
         let note =
             second_command(&text).or_else(|| self.ballot_argument(*node, &text)).or_else(|| quotes(&text))?;
         Some(note.with("text", value.to_string()))
@@ -35,7 +35,7 @@ impl Grammar {
     fn ballot_argument(&self, node: NodeId, value: &str) -> Option<UiText> {
         let words: Vec<&str> =
             value.split([' ', '\t', '=', ',', ':']).filter(|word| !word.is_empty()).collect();
-        let is_single_decree = self.profile.purpose.one;
+        let is_single_decree = self.profile.liveness.is_single_decree;
         // A name and a number alone, as in `n=7`, are the value itself.
         if !is_single_decree || words.len() <= 2 {
             return None;
@@ -53,7 +53,7 @@ impl Grammar {
 /// Finds a log that is one number whose digits could each be a term, unless the node's own term confirms that number.
 fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> {
     let value_of = |name: &str| fields.iter().find(|(field, ..)| field == name).map(|(_, value, _)| value);
-    let digits = terms_of(value_of("log")?);
+    let digits = abbreviate_log(value_of("log")?);
     let could_be_terms = digits.len() > 1 && digits.chars().all(|digit| matches!(digit, '1'..='9'));
     if !could_be_terms || value_of("term").is_some() {
         return None;
@@ -66,7 +66,7 @@ fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> 
 /// Finds a verb after a separator.
 fn second_command(value: &str) -> Option<UiText> {
     let mut parts = SEPARATORS.iter().flat_map(|separator| value.split(separator).skip(1));
-    let command = parts.find(|part| stored_verb(&first_word(part)).is_some())?;
+    let command = parts.find(|part| canonical_verb(&first_word(part)).is_some())?;
     Some(UiText::plain("error.command-in-value").with("line", command.trim().to_string()))
 }
 

@@ -4,7 +4,7 @@
 
 use super::screens::Screen;
 use super::{State, own_lesson, store};
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::{Lesson, groups, lesson, library};
 use crate::model::{Diagnostic, UiText};
 use crate::practice::rules;
@@ -77,8 +77,8 @@ fn of_lesson(state: &State, screen: &LessonScreen) -> String {
 pub fn to_share(state: &State) -> Result<String, Diagnostic> {
     let address = of(state).trim_end_matches(WATCHED).to_string();
     match address.as_str() {
-        LAST_LAB => Err(Diagnostic::plain("browser.too-long")),
-        TRACE => Err(Diagnostic::plain("browser.no-trace-link")),
+        LAST_LAB => Err(Diagnostic::from_key("browser.too-long")),
+        TRACE => Err(Diagnostic::from_key("browser.no-trace-link")),
         _ if own_lesson::is_open(state) => Ok(OWN_LESSON.into()),
         _ if state.screens.lesson().is_some() => Ok(address.strip_suffix(IN_LAB).unwrap_or(&address).into()),
         // A full stop after the link must not become a part of the last command.
@@ -137,7 +137,7 @@ pub fn open(state: &mut State, address: &str) {
     }
     close(state);
     if let Err(error) = open_from_home(state, address) {
-        state.notice = Some(error.what);
+        state.notice = Some(error.message);
     }
 }
 
@@ -227,7 +227,7 @@ fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagnostic> {
         Some(ids) => lesson(store(state).progress().next_among(&ids))?,
         None => lesson(id)?,
     };
-    open_place(state, lesson, place).map_err(|fault| fault.trouble)
+    open_place(state, lesson, place).map_err(|fault| fault.diagnostic)
 }
 
 /// Opens the lesson of a link, at a place as in an address. If the lesson is invalid, nothing is stored.
@@ -241,13 +241,13 @@ pub fn open_link(state: &mut State, bytes: &[u8], place: &str) -> Result<(), Dia
 pub(super) fn open_own(state: &mut State, lesson: Lesson, place: &str) -> Result<(), Diagnostic> {
     let lesson = Arc::new(lesson);
     close(state);
-    open_place(state, lesson.clone(), place).map_err(|fault| own_lesson::describe_fault(state, &fault))?;
+    open_place(state, lesson.clone(), place).map_err(|fault| own_lesson::describe_problem(state, &fault))?;
     own_lesson::keep(state, lesson)
 }
 
 /// Opens a lesson at a task, which may have a suffix. A mission opens alone unless the learner has stopped at it, so that
 /// it never moves their place in the course.
-fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(), Fault> {
+fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(), LessonProblem> {
     let (task_id, suffix) = place.split_at(place.find('/').unwrap_or(place.len()));
     let (lesson, task) = library::with_task(lesson, task_id);
     let Some(task) = task else {

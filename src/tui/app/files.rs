@@ -31,10 +31,10 @@ pub fn open(state: &mut State, names: &[String]) {
         return import_progress(state, exports);
     }
 
-    let is_recording = names.iter().all(|name| input::is_record(name));
+    let is_recording = names.iter().all(|name| input::is_trace(name));
     let result = if is_recording { judge(state, names) } else { open_lesson_or_run(state, first) };
     if let Err(error) = result {
-        state.notice = Some(error.what);
+        state.notice = Some(error.message);
     }
 }
 
@@ -54,11 +54,11 @@ fn import_progress(state: &mut State, exports: Vec<Result<(Progress, Option<UiTe
         let problem = match export {
             Ok((progress, notice)) => {
                 address::close(state);
-                let unsaved = store(state).take_in(progress);
+                let unsaved = store(state).import(progress);
                 show_home(state);
                 unsaved.or(notice)
             }
-            Err(error) => Some(error.what),
+            Err(error) => Some(error.message),
         };
         warning = warning.or(problem);
     }
@@ -71,7 +71,7 @@ pub fn reload_progress(state: &mut State, has_unsaved: bool) {
     let Some(earlier) = state.store.take() else { return };
     let (mut reloaded, warning) = Progress::open(state.settings.folder());
     if has_unsaved || warning.is_some() || !earlier.is_saved() {
-        reloaded.take_in(earlier.progress().clone());
+        reloaded.import(earlier.progress().clone());
     }
     state.store = Some(reloaded);
     state.notice = warning.or(state.notice.take());
@@ -84,9 +84,9 @@ fn judge(state: &mut State, names: &[String]) -> Result<(), Diagnostic> {
         state.language = state.language.with_detail(true);
     }
 
-    let (recording, verdict_lines) = verdict::told(names, state.catalog())?;
+    let (recording, verdict_lines) = verdict::open_with_report(names, state.catalog())?;
     let steps = recording.steps().len();
-    let opens_at = recording.opens;
+    let opens_at = recording.opening_step;
 
     // Play the whole recording, and then go to the step that the verdict is about.
     let mut session = Session::new(Setup::of_recording(Arc::new(recording))?)?;
@@ -112,9 +112,9 @@ fn open_lesson_or_run(state: &mut State, name: &str) -> Result<(), Diagnostic> {
         return address::open_own(state, lesson, "");
     }
 
-    let script = decode(&bytes).valid().map_err(|invalid| invalid.error_in(name))?;
+    let script = decode(&bytes).into_valid_text().map_err(|invalid| invalid.error_in(name))?;
     address::open_script(state, &script)
-        .map_err(|_| Diagnostic::plain("browser.unknown").with("file", String::from(name)))
+        .map_err(|_| Diagnostic::from_key("browser.unknown").with("file", String::from(name)))
 }
 
 /// Writes the learner's progress to a file, so that it can be imported elsewhere.
@@ -130,6 +130,6 @@ pub fn export_progress(state: &mut State) {
     let written = AtomicFile::open(Path::new(FILE)).and_then(|file| file.write(&text, overwrite));
     state.notice = Some(match written {
         Ok(()) => UiText::plain("browser.taken"),
-        Err(error) => error.what,
+        Err(error) => error.message,
     });
 }

@@ -3,7 +3,7 @@
 //! The last one is stored, so that the home screen can offer it.
 
 use super::State;
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::{Lesson, lesson};
 use crate::model::Diagnostic;
 use crate::storage::files;
@@ -31,7 +31,7 @@ pub fn text_for_link(state: &State) -> Result<&str, Diagnostic> {
 pub(super) fn check_id(own: &Lesson) -> Result<(), Diagnostic> {
     let id = own.id.get_ref();
     if lesson(id).is_ok() {
-        return Err(Diagnostic::plain("browser.id-taken").with("name", id.clone()));
+        return Err(Diagnostic::from_key("browser.id-taken").with("name", id.clone()));
     }
     Ok(())
 }
@@ -50,7 +50,7 @@ fn stored(state: &State) -> Option<StoredLesson> {
 }
 
 fn not_stored() -> Diagnostic {
-    Diagnostic::plain("browser.no-lesson")
+    Diagnostic::from_key("browser.no-lesson")
 }
 
 /// Whether the open lesson came from a link or a file.
@@ -61,9 +61,9 @@ pub fn is_open(state: &State) -> bool {
 
 /// Reads a lesson, or reports its first mistake.
 pub(super) fn read(state: &State, bytes: &[u8]) -> Result<Lesson, Diagnostic> {
-    Lesson::read(bytes).map_err(|faults| match faults.first() {
-        Some(fault) => describe_fault(state, fault),
-        None => Diagnostic::plain("lesson.empty"),
+    Lesson::parse(bytes).map_err(|problems| match problems.first() {
+        Some(problem) => describe_problem(state, problem),
+        None => Diagnostic::from_key("lesson.empty"),
     })
 }
 
@@ -79,7 +79,7 @@ pub(crate) fn keep(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnos
 }
 
 /// A mistake in a lesson, with its line number.
-pub(crate) fn describe_fault(state: &State, fault: &Fault) -> Diagnostic {
-    let problem = state.catalog().format(&fault.trouble.what);
-    Diagnostic::plain("keys.fault").with("line", fault.line).with("what", problem)
+pub(crate) fn describe_problem(state: &State, fault: &LessonProblem) -> Diagnostic {
+    let problem = state.catalog().format(&fault.diagnostic.message);
+    Diagnostic::from_key("keys.fault").with("line", fault.line).with("what", problem)
 }

@@ -2,7 +2,7 @@
 
 use super::State;
 use super::screens::Screen;
-use crate::tui::action::{Action, Binding, UiCommand, bind};
+use crate::tui::action::{Binding, LabCommand, UiCommand, bind};
 use crate::tui::home::keys::in_home;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ARROWS_AND_DIGITS, DIGITS, Key};
@@ -126,7 +126,7 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     // After a task, `enter` continues like `space`, unless the learner has selected or opened something.
     let is_done = lab.is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
     if key.code == KeyCode::Enter && is_done {
-        return bind("keys.go-on", UiCommand::Action(Action::Continue));
+        return bind("keys.go-on", UiCommand::LabCommand(LabCommand::Continue));
     }
     if key == KeyCode::Enter.into() && lab.watches_on_enter() {
         return in_lab(state, KeyCode::Char('g').into());

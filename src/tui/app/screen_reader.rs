@@ -8,7 +8,7 @@ use super::screens::Screen;
 use super::{State, help};
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::plain;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::home::{self, REVIEW, STATEMENTS, article, course_pages, review};
 use crate::tui::lab;
 use crate::tui::lab::context::Context;
@@ -112,12 +112,12 @@ fn sheet_line(item: &SheetItem) -> String {
     let key = if item.key.is_empty() { String::new() } else { format!("{}: ", item.key) };
     let text = plain(&item.blocks).join(" ");
     // The flag of a tone says whether an answer is correct, a goal is reached, or an option is selected.
-    let mark = match item.tone {
-        Tone::Answer(true) | Tone::Right | Tone::Aim(true) => UNICODE.yes,
-        Tone::Answer(false) | Tone::BrokenAim => UNICODE.no,
-        Tone::NewRule => UNICODE.star,
-        Tone::Aim(false) => UNICODE.follower,
-        Tone::Open(true) | Tone::Message(true) => UNICODE.selected,
+    let mark = match item.role {
+        TextRole::Answer(true) | TextRole::Right | TextRole::Condition(true) => UNICODE.yes,
+        TextRole::Answer(false) | TextRole::BrokenCondition => UNICODE.no,
+        TextRole::NewRule => UNICODE.star,
+        TextRole::Condition(false) => UNICODE.follower,
+        TextRole::OpenOption(true) | TextRole::Message(true) => UNICODE.selected,
         _ => return format!("{key}{text}"),
     };
     format!("{key}{mark} {text}")

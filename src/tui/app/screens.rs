@@ -101,7 +101,7 @@ impl Screens {
     /// Makes this thread use the node names of the lab's run, or `n1`, `n2` and so on if it has none.
     fn install_node_names(&self) {
         let names = self.open.iter().find_map(|screen| match screen {
-            Screen::Lab(lab) => lab.session.own_names(),
+            Screen::Lab(lab) => lab.session.recorded_names(),
             _ => None,
         });
         set_node_names(names);

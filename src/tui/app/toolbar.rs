@@ -48,7 +48,7 @@ impl Toolbar {
 
         let is_before_focus = match state.screens.top() {
             Screen::Overlay(_) => false,
-            Screen::Lab(lab) => lab.panes.focus() == Pane::Next && lab.panes.side().is_none(),
+            Screen::Lab(lab) => lab.panes.focus() == Pane::InFlight && lab.panes.side().is_none(),
             _ => true,
         };
         Toolbar { left, middle: back_and_forward(state), right: other_actions(state), is_before_focus }

@@ -7,7 +7,7 @@ use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::lesson::article::{Statement, StatementVerdict, statements};
 use crate::lesson::cards::{LessonCard, card};
-use crate::lesson::sheet::{Click, Compactness, SheetItem, SheetRow, Tone, lay_out};
+use crate::lesson::sheet::{Click, Compactness, SheetItem, SheetRow, TextRole, lay_out};
 use crate::tui::app::State;
 use crate::tui::widgets::paint::{Painter, position_text};
 use crate::tui::widgets::sheet;
@@ -27,9 +27,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
 
     let mut items = Vec::new();
     for (index, statement) in statements().iter().enumerate() {
-        items.extend(heading_above(index, catalog).map(|heading| SheetItem::plain(Tone::Say, heading)));
+        items.extend(
+            heading_above(index, catalog).map(|heading| SheetItem::plain(TextRole::Important, heading)),
+        );
 
-        let tone = Tone::Open(index == state.home.selected);
+        let tone = TextRole::OpenOption(index == state.home.selected);
         let (mark, _) = verdict_mark(state, statement.verdict);
         let mark = if state.home.fact_check.is_open(statement) { "?" } else { mark };
         let item = SheetItem::plain(tone, statement.text(catalog.language));
@@ -43,7 +45,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
 pub fn details(state: &State) -> Vec<SheetItem> {
     let statement = &statements()[state.home.selected];
     if state.home.fact_check.is_open(statement) {
-        return vec![SheetItem::plain(Tone::Tell, state.catalog().get("article.unjudged"))];
+        return vec![SheetItem::plain(TextRole::Explanation, state.catalog().get("article.unjudged"))];
     }
     verdict(state, statement)
 }
@@ -89,14 +91,14 @@ pub fn draw_list(
     let inner = Rect::new(1, 2, area.width.saturating_sub(2), area.height.saturating_sub(4));
     let is_wide = area.width >= SIDE_BY_SIDE_WIDTH;
     let columns = if is_wide { DETAILS_WIDTH } else { inner.width.min(MAX_WIDTH) };
-    let detail_rows = lay_out(details, columns.into(), Compactness::Some, 0);
+    let detail_rows = lay_out(details, columns.into(), Compactness::FewEmptyRows, 0);
     let (list_area, details_area) = if is_wide {
         split_side_by_side(inner)
     } else {
         split_stacked(Rect { width: columns, ..inner }, detail_rows.len() as u16)
     };
 
-    let list_rows = lay_out(items, list_area.width.into(), Compactness::None, 0);
+    let list_rows = lay_out(items, list_area.width.into(), Compactness::NoEmptyRows, 0);
     let list_top = first_visible_row(&list_rows, selected, list_area.height.into(), painter.hit_map.list_top);
     painter.hit_map.list_top = list_top;
     sheet::draw(painter, list_area, &list_rows[list_top..], sheet::NO_HUES);
@@ -141,22 +143,22 @@ fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
 
     let mut items = vec![
         SheetItem::plain(tone, name).keyed(mark, Click::None),
-        SheetItem::plain(Tone::Say, statement.fact(catalog.language)),
-        SheetItem::plain(Tone::Was, format!("§{}   {}", statement.section, statement.source)),
+        SheetItem::plain(TextRole::Important, statement.fact(catalog.language)),
+        SheetItem::plain(TextRole::Earlier, format!("§{}   {}", statement.section, statement.source)),
     ];
     if let Some(card) = statement.lesson.as_deref().and_then(card) {
-        items.push(SheetItem::plain(Tone::Keep, lesson_link(card, catalog)));
+        items.push(SheetItem::plain(TextRole::Conclusion, lesson_link(card, catalog)));
     }
     items
 }
 
 /// The symbol and the tone that stand for a verdict.
-fn verdict_mark(state: &State, verdict: StatementVerdict) -> (&'static str, Tone) {
+fn verdict_mark(state: &State, verdict: StatementVerdict) -> (&'static str, TextRole) {
     let glyphs = state.theme.glyphs;
     match verdict {
-        StatementVerdict::Wrong => (glyphs.no, Tone::Answer(false)),
-        StatementVerdict::Right => (glyphs.yes, Tone::Answer(true)),
-        StatementVerdict::Half => (glyphs.candidate, Tone::Open(false)),
-        StatementVerdict::Vague => (glyphs.wait, Tone::Open(false)),
+        StatementVerdict::Wrong => (glyphs.no, TextRole::Answer(false)),
+        StatementVerdict::Right => (glyphs.yes, TextRole::Answer(true)),
+        StatementVerdict::Half => (glyphs.candidate, TextRole::OpenOption(false)),
+        StatementVerdict::Vague => (glyphs.wait, TextRole::OpenOption(false)),
     }
 }

@@ -5,7 +5,7 @@ use super::{HomeItem, STATEMENTS};
 use crate::i18n::MessageCatalog;
 use crate::lesson::article::{Statement, StatementVerdict, claims};
 use crate::lesson::cards::card;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use std::collections::BTreeMap;
 
 /// The possible answers, each with its key.
@@ -62,8 +62,8 @@ impl FactCheck {
         let claim = self.claim();
         let heading = catalog.fill("article.says", &[("section", section_title(claim, catalog).into())]);
         let mut items = vec![
-            SheetItem::plain(Tone::Was, heading),
-            SheetItem::plain(Tone::Say, claim.text(catalog.language)),
+            SheetItem::plain(TextRole::Earlier, heading),
+            SheetItem::plain(TextRole::Important, claim.text(catalog.language)),
         ];
         let Some(&answer) = self.answers.get(&self.current) else { return items };
 
@@ -71,14 +71,14 @@ impl FactCheck {
         let values = [("verdict", claim.verdict), ("answer", answer)]
             .map(|(name, verdict)| (name, verdict_name(verdict, catalog).into()));
         let result = catalog.fill(if is_right { "article.agreed" } else { "article.disagreed" }, &values);
-        items.push(SheetItem::marked(Tone::Answer(is_right), result));
-        items.push(SheetItem::plain(Tone::Tell, claim.fact(catalog.language)));
-        items.push(SheetItem::plain(Tone::Was, claim.source.clone()));
+        items.push(SheetItem::marked(TextRole::Answer(is_right), result));
+        items.push(SheetItem::plain(TextRole::Explanation, claim.fact(catalog.language)));
+        items.push(SheetItem::plain(TextRole::Earlier, claim.source.clone()));
 
         if self.next().is_none() {
             let right = self.answers.iter().filter(|(index, answer)| claims()[**index].verdict == **answer);
             let values = [("right", right.count().into()), ("count", self.answers.len().into())];
-            items.push(SheetItem::plain(Tone::Say, catalog.fill("article.score", &values)));
+            items.push(SheetItem::plain(TextRole::Important, catalog.fill("article.score", &values)));
         }
         items
     }

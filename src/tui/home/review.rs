@@ -2,7 +2,7 @@
 
 use super::article;
 use crate::i18n::MessageCatalog;
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::lesson::tracks;
 use crate::tui::app::State;
 use crate::tui::widgets::paint::Painter;
@@ -15,7 +15,9 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let mut items = Vec::new();
     for (index, answer) in tracks::answers().iter().enumerate() {
         let question = answer.exam().question(catalog.language);
-        items.push(SheetItem::new(Tone::Open(index == selected), question).keyed("", Click::Option(index)));
+        items.push(
+            SheetItem::new(TextRole::OpenOption(index == selected), question).keyed("", Click::Option(index)),
+        );
     }
 
     article::draw_list(painter, area, state, catalog.get("exam.revise"), &items, &details(catalog, selected));
@@ -28,13 +30,18 @@ pub fn details(catalog: &MessageCatalog, selected: usize) -> Vec<SheetItem> {
     let exam = answer.exam();
 
     let subject = catalog.get(&format!("exam.subject-{}", answer.subject)).to_string();
-    let mut details =
-        vec![SheetItem::plain(Tone::Was, subject), SheetItem::new(Tone::Say, exam.answer(catalog.language))];
+    let mut details = vec![
+        SheetItem::plain(TextRole::Earlier, subject),
+        SheetItem::new(TextRole::Important, exam.answer(catalog.language)),
+    ];
     if let Some(citation) = &exam.cite {
-        details.push(SheetItem::plain(Tone::Was, citation.clone()));
+        details.push(SheetItem::plain(TextRole::Earlier, citation.clone()));
     }
 
     let title = answer.card.heading(catalog.language);
-    details.push(SheetItem::plain(Tone::Keep, catalog.fill("article.lesson", &[("title", title.into())])));
+    details.push(SheetItem::plain(
+        TextRole::Conclusion,
+        catalog.fill("article.lesson", &[("title", title.into())]),
+    ));
     details
 }

@@ -7,7 +7,7 @@ use super::{
     ARTICLE, CHOICE, CLOSING, HomeItem, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review,
 };
 use crate::lesson::article::statements;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::lesson::{index, tracks};
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
@@ -115,13 +115,13 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
     let details = if section == STATEMENTS {
         panel.title = catalog.get("article.list").into();
         for statement in statements() {
-            items.push(SheetItem::plain(Tone::Open(false), statement.text(catalog.language)));
+            items.push(SheetItem::plain(TextRole::OpenOption(false), statement.text(catalog.language)));
         }
         article::details(state)
     } else {
         panel.title = catalog.get("exam.revise").into();
         for answer in tracks::answers().iter() {
-            items.push(SheetItem::new(Tone::Open(false), answer.exam().question(catalog.language)));
+            items.push(SheetItem::new(TextRole::OpenOption(false), answer.exam().question(catalog.language)));
         }
         review::details(catalog, selected)
     };

@@ -8,7 +8,7 @@ use super::Lab;
 use super::pane::CodeRow;
 use crate::model::{Event, InjectedBug, UiText};
 use crate::pseudocode::{Line, LineId, Pseudocode, StepTrace};
-use crate::tui::action::{Action, CodeChoice, MenuKind};
+use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
 use std::collections::BTreeMap;
 
 pub(super) mod keys;
@@ -117,7 +117,7 @@ impl Listing<'_> {
     /// The injected bugs that change a line.
     pub fn injected(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
         let line = self.line(id);
-        self.lab.facts.broken.iter().copied().filter(|bug| line.change(bug.name).is_some())
+        self.lab.facts.injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
     }
 
     /// Whether an injected bug changes a line of a handler.
@@ -160,30 +160,30 @@ impl Listing<'_> {
     }
 
     /// What `enter` does on a row, and its label.
-    pub fn action(&self, row: CodeRow) -> Result<(&'static str, Action), UiText> {
+    pub fn action(&self, row: CodeRow) -> Result<(&'static str, LabCommand), UiText> {
         match row {
             CodeRow::Handler(index) => {
                 let label = if self.is_open(index) { "algorithm.fold" } else { "algorithm.open" };
-                Ok((label, Action::Code(CodeChoice::Toggle(index))))
+                Ok((label, LabCommand::Code(CodeChoice::Toggle(index))))
             }
             CodeRow::Extensions => {
                 let label = if self.lab.algorithm.shows_all { "algorithm.hide" } else { "algorithm.show" };
-                Ok((label, Action::Code(CodeChoice::Extensions)))
+                Ok((label, LabCommand::Code(CodeChoice::Extensions)))
             }
             CodeRow::Line(id) => {
                 if let Some(bug) = self.injected(id).next() {
-                    Ok(("algorithm.undo", Action::Run(Event::Mend(bug).into())))
+                    Ok(("algorithm.undo", LabCommand::Run(Event::FixBug(bug).into())))
                 } else if self.line(id).changes.is_empty() {
                     Err(UiText::plain("algorithm.fixed-line"))
                 } else {
-                    Ok(("algorithm.change", Action::Menu(MenuKind::LineBugs)))
+                    Ok(("algorithm.change", LabCommand::Menu(MenuKind::LineBugs)))
                 }
             }
         }
     }
 
     /// What `enter` does on the selected row, and its label.
-    pub fn selected_action(&self) -> Result<(&'static str, Action), UiText> {
+    pub fn selected_action(&self) -> Result<(&'static str, LabCommand), UiText> {
         self.action(self.selected().ok_or_else(|| UiText::plain("algorithm.no-pseudocode"))?)
     }
 

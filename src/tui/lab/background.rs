@@ -2,7 +2,7 @@
 
 use super::Lab;
 use super::outlook::OutlookPane;
-use super::poll::Poll;
+use super::poll::WorkStatus;
 use super::search::SearchTask;
 use super::show::PendingView;
 use super::verdicts::VerdictsPane;
@@ -30,7 +30,7 @@ impl Lab {
     pub fn next_poll_in(&self) -> Option<Duration> {
         if self.is_running() {
             Some(SLICE_PAUSE)
-        } else if self.is_searching() || self.is_seeking_way() || self.searches.view.is_some() {
+        } else if self.is_searching() || self.is_solver_running() || self.searches.view.is_some() {
             Some(SEARCH_POLL)
         } else {
             None
@@ -38,19 +38,19 @@ impl Lab {
     }
 
     /// Gives a turn to the first kind of work that is in progress: a command, or else one of the searches.
-    pub(super) fn continue_work(&mut self, elapsed: Duration) -> Poll {
+    pub(super) fn continue_work(&mut self, elapsed: Duration) -> WorkStatus {
         if self.is_running() {
             return self.run_slice(SLICE);
         }
 
         let mut poll = self.poll_view();
-        if poll == Poll::Idle {
+        if poll == WorkStatus::Idle {
             poll = self.poll_search(elapsed);
         }
-        if poll == Poll::Idle {
+        if poll == WorkStatus::Idle {
             poll = self.poll_verdicts(elapsed);
         }
-        if poll == Poll::Idle {
+        if poll == WorkStatus::Idle {
             poll = self.poll_outlook();
         }
         poll

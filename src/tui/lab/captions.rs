@@ -5,9 +5,9 @@
 use super::Lab;
 use crate::history::MomentId;
 use crate::lesson::from_script;
-use crate::model::text::{join, plain};
+use crate::model::text::{escape_controls, join};
 use crate::model::{Diagnostic, UiText};
-use crate::session::{Session, Stop};
+use crate::session::{CommandError, Session};
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ impl Passage {
         let json = comment.strip_prefix(STORED_PASSAGE)?;
         let (from, first, last, text): (MomentId, MomentId, MomentId, String) =
             serde_json::from_str(json).ok()?;
-        let text = join(text.lines().map(plain), "\n");
+        let text = join(text.lines().map(escape_controls), "\n");
         (from <= last && last <= steps).then_some(Passage { text, from, first, last })
     }
 
@@ -64,7 +64,7 @@ pub(crate) struct Captions {
 
 impl Captions {
     /// Runs a script as [`Session::from_script`] does, and collects its captions.
-    pub fn of_script(script: &str) -> Result<(Session, Option<Stop>, Captions), Diagnostic> {
+    pub fn of_script(script: &str) -> Result<(Session, Option<CommandError>, Captions), Diagnostic> {
         let mut captions = Captions::default();
         let (session, stop) =
             Session::from_script_with(script, |line, session| captions.note(line, session))?;
@@ -89,8 +89,8 @@ impl Captions {
             return self.comments.push(line.into());
         }
         let history = session.history();
-        if self.runs != session.starts() {
-            self.runs = session.starts();
+        if self.runs != session.run_generation() {
+            self.runs = session.run_generation();
             self.steps = 0;
             // A title stays when `given` replaces the empty run.
             if self.passages.iter().any(Passage::has_steps) {
@@ -161,7 +161,7 @@ pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
     let comments = comments.iter().filter(|comment| !from_script::is_own(comment));
     let texts: Vec<&str> = comments.map(|comment| comment.trim().trim_start_matches('#').trim()).collect();
     let paragraphs = texts.split(|text| text.is_empty()).filter(|paragraph| !paragraph.is_empty());
-    paragraphs.map(|paragraph| plain(&paragraph.join(" ")).into_owned()).collect()
+    paragraphs.map(|paragraph| escape_controls(&paragraph.join(" ")).into_owned()).collect()
 }
 
 impl Lab {
@@ -196,8 +196,9 @@ impl Lab {
     pub(super) fn steps_in_caption(&self) -> u64 {
         let history = self.session.history();
         let passages = self.phases.captions.iter().flat_map(|captions| captions.with_steps());
-        let ends =
-            passages.map(|passage| passage.last).filter(|last| history.leads_to(*last, history.branch().tip));
+        let ends = passages
+            .map(|passage| passage.last)
+            .filter(|last| history.is_ancestor(*last, history.branch().tip));
         let distances = ends.map(|last| history.depth(last).saturating_sub(self.facts.step));
         distances.filter(|steps| *steps > 0).min().unwrap_or_else(|| self.steps_to_replay())
     }

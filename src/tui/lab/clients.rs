@@ -4,7 +4,7 @@
 //! the logs.
 
 use super::context::Context;
-use crate::model::Answer;
+use crate::model::RequestStatus;
 use crate::model::overview::Tone;
 use crate::session::clients::attempts::AttemptRow;
 use crate::tui::widgets::paint::TextRows;
@@ -16,12 +16,12 @@ pub(super) mod above_cards;
 /// What the client knows. An answer that is wrong, or names another value, does not look like a success.
 pub(super) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
     let theme = cx.theme;
-    let text = request.knowledge(cx.catalog);
-    match request.attempt.answer {
-        Answer::Nothing | Answer::Unknown => (text, theme.dim),
-        Answer::Refused(_) => (text, theme.bad.not_bold()),
-        Answer::Told(_) if request.tone() != Tone::Good => (text, theme.warn),
-        Answer::Told(_) => (format!("{} {text}", theme.glyphs.yes), theme.good()),
+    let text = request.client_knowledge(cx.catalog);
+    match request.attempt.status {
+        RequestStatus::Pending | RequestStatus::Unknown => (text, theme.dim),
+        RequestStatus::Refused(_) => (text, theme.bad.not_bold()),
+        RequestStatus::Acknowledged(_) if request.tone() != Tone::Good => (text, theme.warn),
+        RequestStatus::Acknowledged(_) => (format!("{} {text}", theme.glyphs.yes), theme.good()),
     }
 }
 

@@ -4,7 +4,7 @@ use super::Lab;
 use super::pane::{Pane, Target};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::split_at_keys;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::hit_map::ShownPane;
 use crate::tui::widgets::paint::{Painter, TextRow, to_area};
@@ -25,7 +25,7 @@ pub(super) fn record_pane(painter: &mut Painter<'_>, area: Rect, pane: Pane, max
 
 /// Records what a click selects.
 pub(super) fn record_click(painter: &mut Painter<'_>, area: Rect, pane: Pane, target: Option<Target>) {
-    painter.click(area, Some(UiCommand::Action(Action::Select(pane, target))));
+    painter.click(area, Some(UiCommand::LabCommand(LabCommand::Select(pane, target))));
 }
 
 /// Draws the rows that fit, from the scrolled position on. Returns how far the pane can be scrolled.

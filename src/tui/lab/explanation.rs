@@ -1,12 +1,12 @@
 //! The pane with the full explanation of an event or the answer to a question, and its links to other events.
 
 use super::Lab;
-use crate::account::Account;
+use crate::account::StepDescription;
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::UiText;
 use crate::sim::Step;
-use crate::why::{Findings, Past};
+use crate::why::{CausalHistory, WhyAnswer};
 use std::sync::Arc;
 
 pub(super) mod keys;
@@ -30,9 +30,9 @@ pub struct Related {
     pub number: u64,
     pub moment: MomentId,
     /// What connects the two events.
-    pub what: Vec<UiText>,
+    pub description: Vec<UiText>,
     /// The account of that event, if it is evidence.
-    pub(crate) account: Option<Account>,
+    pub(crate) step_description: Option<StepDescription>,
 }
 
 /// An explained event with its causes and effects, or an answer without an event.
@@ -44,43 +44,49 @@ pub struct Explained {
     /// The explained step, or `None` at the start of the run.
     pub step: Option<Arc<Step>>,
     /// The account of that step, once its links are known.
-    pub(crate) account: Option<Account>,
+    pub(crate) step_description: Option<StepDescription>,
     pub links: Vec<Related>,
 }
 
 impl Explained {
     /// Explains an event. All links to the same event are joined.
-    pub fn of(number: u64, past: &mut Past<'_>) -> Explained {
+    pub fn of(number: u64, past: &mut CausalHistory<'_>) -> Explained {
         let causes = past.causes(number);
         let effects = past.effects(number);
 
         let mut explained =
             Explained { moment: Some(past.id(number)), step: past.step(number), ..Explained::default() };
-        explained.account = past.account(number);
+        explained.step_description = past.description(number);
         for link in causes {
-            explained.add_link(Relation::Cause, link.cause, link.what, past);
+            explained.add_link(Relation::Cause, link.cause, link.description, past);
         }
         for link in effects {
-            explained.add_link(Relation::Effect, link.effect, link.what, past);
+            explained.add_link(Relation::Effect, link.effect, link.description, past);
         }
         explained
     }
 
     /// Adds a link to the event with this number, or adds the text to such a link if there is one.
-    fn add_link(&mut self, relation: Relation, number: u64, text: UiText, past: &Past<'_>) {
+    fn add_link(&mut self, relation: Relation, number: u64, text: UiText, past: &CausalHistory<'_>) {
         match self.links.iter_mut().find(|link| link.relation == relation && link.number == number) {
-            Some(link) => link.what.push(text),
+            Some(link) => link.description.push(text),
             None => {
                 let moment = past.id(number);
-                self.links.push(Related { relation, number, moment, what: vec![text], account: None });
+                self.links.push(Related {
+                    relation,
+                    number,
+                    moment,
+                    description: vec![text],
+                    step_description: None,
+                });
             }
         }
     }
 
     /// An answer, with links to its evidence. An answer without sentences is shown as the explanation of its most
     /// important step.
-    pub fn answered(question: UiText, answer: Findings, past: &mut Past<'_>) -> Explained {
-        let Findings { says: sentences, moments: steps, .. } = answer;
+    pub fn answered(question: UiText, answer: WhyAnswer, past: &mut CausalHistory<'_>) -> Explained {
+        let WhyAnswer { sentences, evidence_steps: steps, .. } = answer;
         let (main_step, evidence) = match steps.split_first() {
             Some((&first, others)) if sentences.is_empty() => (Explained::of(first, past), others),
             _ => (Explained::default(), steps.as_slice()),
@@ -93,7 +99,7 @@ impl Explained {
 }
 
 /// Links to the steps with these numbers, the oldest first.
-fn evidence_links(steps: &[u64], past: &mut Past<'_>) -> Vec<Related> {
+fn evidence_links(steps: &[u64], past: &mut CausalHistory<'_>) -> Vec<Related> {
     // The start of the run has the number 0, and is not an event.
     let mut numbers: Vec<u64> = steps.iter().copied().filter(|number| *number > 0).collect();
     numbers.sort_unstable();
@@ -101,8 +107,14 @@ fn evidence_links(steps: &[u64], past: &mut Past<'_>) -> Vec<Related> {
     let mut links = Vec::new();
     for number in numbers {
         let moment = past.id(number);
-        let account = past.account(number);
-        links.push(Related { relation: Relation::Evidence, number, moment, what: Vec::new(), account });
+        let description = past.description(number);
+        links.push(Related {
+            relation: Relation::Evidence,
+            number,
+            moment,
+            description: Vec::new(),
+            step_description: description,
+        });
     }
     links
 }
@@ -123,7 +135,7 @@ impl Explanation {
         if self.back_stack.is_empty()
             && let Some(step) = &self.explained.step
         {
-            self.explained = Explained::of(step.number, &mut Past::new(history));
+            self.explained = Explained::of(step.number, &mut CausalHistory::new(history));
         }
     }
 
@@ -141,7 +153,8 @@ impl Lab {
     /// Returns the pane to the step that the words are about, still without links.
     pub(super) fn reset_explanation(&mut self) {
         let step = self.explained_step().cloned().map(Arc::new);
-        let moment = step.as_ref().and_then(|step| Timeline::of(self.session.history()).id(step.number));
+        let moment =
+            step.as_ref().and_then(|step| Timeline::of(self.session.history()).moment_id(step.number));
         let explained = Explained { moment, step, ..Explained::default() };
         self.explanation = Explanation { explained, ..Explanation::default() };
     }

@@ -22,11 +22,11 @@ pub(crate) fn since(
     ascii: bool,
     catalog: &MessageCatalog,
 ) -> PhaseFigure {
-    let _names = NodeNamesGuard::new(session.own_names());
+    let _names = NodeNamesGuard::new(session.recorded_names());
     let history = session.history();
     let facts = session.facts();
 
-    let start = Timeline::of(history).id(first_step.saturating_sub(1)).unwrap_or(0);
+    let start = Timeline::of(history).moment_id(first_step.saturating_sub(1)).unwrap_or(0);
     let mut trail = Trail::of_lab(history, start).showing_at_least(facts.step as usize);
     trail.find_results(history, None);
     let view = Viewpoint { history, moment: history.cursor(), facts: &facts, show: &map_show(&facts) };
@@ -46,7 +46,7 @@ pub(crate) fn since(
 
 /// The logs to draw below that trail.
 pub(crate) fn logs_since(first_step: u64, session: &Session, catalog: &MessageCatalog) -> LogFigure {
-    let _names = NodeNamesGuard::new(session.own_names());
+    let _names = NodeNamesGuard::new(session.recorded_names());
     LogFigure::since(first_step, session.history(), catalog)
 }
 

@@ -43,7 +43,7 @@ impl Lab {
         if let Err(stop) = self.show_opened(run, captions) {
             return self.refuse(stop);
         }
-        self.focus(Pane::Next);
+        self.focus(Pane::InFlight);
 
         // The new run may have ended a comparison, and the reason is the greater news.
         let refusal = if self.has_refused() { self.notice.take() } else { None };

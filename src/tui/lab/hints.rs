@@ -28,10 +28,10 @@ const REPLAY_HORIZON: usize = 400;
 /// The catalog key that says what replaying an event does, or `None` if the cluster causes such events by itself.
 fn replayed_action_key(event: &Event) -> Option<&'static str> {
     match event {
-        Event::Deliver(_) | Event::Drop(_) | Event::Fire(..) | Event::Turn(_) => None,
+        Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..) | Event::SpontaneousStep(_) => None,
         Event::Crash(_) => Some("hint.replays-crash"),
         Event::Restart(_) => Some("hint.replays-restart"),
-        Event::Request(..) | Event::Read(..) | Event::Again(..) => Some("hint.replays-request"),
+        Event::Request(..) | Event::Read(..) | Event::Retry(..) => Some("hint.replays-request"),
         Event::Partition(_) | Event::Cut(_) => Some("hint.replays-cut"),
         Event::Heal(_) => Some("hint.replays-heal"),
         _ => Some("hint.replays-other"),
@@ -45,7 +45,7 @@ fn opening_ballot(facts: &Facts) -> Option<Datum> {
 
 fn has_timer_bar(facts: &Facts) -> bool {
     let mut timers = facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
-    timers.any(|(timer, _)| !timer.beats)
+    timers.any(|(timer, _)| !timer.is_heartbeat)
 }
 
 /// The hints that a picture makes pointless: it has their keys already, or it lacks what they explain.
@@ -70,7 +70,7 @@ impl Lab {
 
     /// Whether a message or a timer is due at some time.
     fn has_scheduled_event(&self) -> bool {
-        self.session.present().next().is_some()
+        self.session.cluster().next_event().is_some()
     }
 
     /// Whether the run is a trace of a real system, which the lab only shows.
@@ -80,7 +80,7 @@ impl Lab {
 
     /// Whether the run has taken no step, and its nodes were not given an initial state.
     fn is_blank_run(&self) -> bool {
-        let initial_states = &self.session.setup().plants;
+        let initial_states = &self.session.setup().given_state;
         self.session.history().cursor() == 0 && initial_states.is_empty()
     }
 
@@ -151,7 +151,7 @@ impl Lab {
     /// The catalog key that says what an idle cluster would still do by itself.
     fn result_of_waiting(&self) -> &'static str {
         let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
-        let has_heartbeat_timer = timers.any(|(timer, _)| timer.beats);
+        let has_heartbeat_timer = timers.any(|(timer, _)| timer.is_heartbeat);
         if self.compared_run.is_some() {
             "versus.idle"
         } else if has_heartbeat_timer {
@@ -168,7 +168,7 @@ impl Lab {
         if let Some(event) = self.ready_event() {
             return event.node();
         }
-        let (event, _) = self.session.present().next()?;
+        let (event, _) = self.session.cluster().next_event()?;
         event.node()
     }
 
@@ -233,7 +233,7 @@ impl Lab {
 
         // Where a request opens the run, the first timer starts with it.
         let last_step = if facts.clients.len() == 1 { facts.nodes.len() as u64 + 1 } else { 0 };
-        let last_event = self.session.history().last().map(|step| &step.event);
+        let last_event = self.session.history().last_step().map(|step| &step.event);
         let follows_fault =
             last_event.is_some_and(|it| !matches!(it, Event::Request(..) | Event::Deliver(_)));
         let is_new = !self
@@ -264,7 +264,7 @@ impl Lab {
 
     /// Right after a bug is injected, offers its story. After the story, offers the way back to a healthy cluster.
     fn injection_hint(&self) -> Option<UiText> {
-        let is_injection = matches!(self.session.history().last()?.event, Event::Break(_));
+        let is_injection = matches!(self.session.history().last_step()?.event, Event::InjectBug(_));
         if !is_injection || self.shows_verdicts() || self.check_verdicts_apply().is_err() {
             return None;
         }
@@ -273,10 +273,10 @@ impl Lab {
 
     /// Whether the user has only stepped since injecting a bug, and has not seen it fail.
     fn has_untried_bug(&self) -> bool {
-        if self.facts.broken.is_empty() || !self.facts.safety().violations.is_empty() {
+        if self.facts.injected_bugs.is_empty() || !self.facts.safety().violations.is_empty() {
             return false;
         }
-        matches!(self.last_user_action(), Some(Event::Break(_)))
+        matches!(self.last_user_action(), Some(Event::InjectBug(_)))
             && !self.has_seen_bugs_fail()
             && self.check_verdicts_apply().is_ok()
     }
@@ -304,7 +304,7 @@ impl Lab {
                 "hint.stepped-back-later"
             } else if steps_ahead > 0 {
                 "hint.replay-later"
-            } else if self.can_skip_recorded_action() && self.panes.focus() == Pane::Next {
+            } else if self.can_skip_recorded_action() && self.panes.focus() == Pane::InFlight {
                 "hint.replay-or-skip"
             } else {
                 "hint.replay-next"
@@ -320,7 +320,7 @@ impl Lab {
 
     /// Right after a crash, points out that the messages which the node has sent are still in flight.
     fn messages_after_crash_hint(&self) -> Option<UiText> {
-        let Event::Crash(node) = self.session.history().last()?.event else { return None };
+        let Event::Crash(node) = self.session.history().last_step()?.event else { return None };
         let count = self.left_in_flight(node).len();
         if count == 0 {
             return None;

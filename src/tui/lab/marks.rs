@@ -32,7 +32,7 @@ pub(crate) fn of_nodes(profile: &Profile, theme: Theme, catalog: &MessageCatalog
 /// The marks of a lesson's picture, below a heading: those of messages, and a filled card if there is one.
 pub(crate) fn of_lesson(facts: &Facts, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
     let mut rows = of_messages(facts.profile, theme, catalog);
-    if facts.nodes.iter().any(|node| node.up && node.status.doing == Activity::Leads) {
+    if facts.nodes.iter().any(|node| node.up && node.status.activity == Activity::Leading) {
         rows[0].description = catalog.get("map.mark-picture").into();
         // Among the arrows, the leader's dot would be taken for a sender.
         let card = if theme.has_backgrounds() && theme.glyphs.is_unicode {

@@ -2,7 +2,7 @@
 
 use super::{Lab, Notice};
 use crate::history::MomentId;
-use crate::lesson::mission::way::Way;
+use crate::lesson::mission::way::WinningScript;
 use crate::model::Event;
 use crate::search::Background;
 use crate::sim::script::ScriptCommand;
@@ -50,7 +50,7 @@ pub struct Offer {
 
 #[derive(Debug)]
 enum OfferState {
-    Searching(Background<Option<Option<Way>>>),
+    Searching(Background<Option<Option<WinningScript>>>),
     Move(ScriptCommand),
     GoBack(MomentId),
 }
@@ -68,7 +68,7 @@ impl Lab {
         self.offer_state().is_some()
     }
 
-    pub(crate) fn is_seeking_way(&self) -> bool {
+    pub(crate) fn is_solver_running(&self) -> bool {
         matches!(self.offer_state(), Some(OfferState::Searching(_)))
     }
 

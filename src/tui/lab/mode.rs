@@ -35,7 +35,7 @@ pub struct Task {
 impl Task {
     /// The task that a lesson has reached.
     pub(super) fn of(runner: &Runner) -> Task {
-        let is_solved = runner.turn().is_some_and(|turn| turn.attempt.reached.is_some());
+        let is_solved = runner.learner_run().is_some_and(|turn| turn.attempt.reached.is_some());
         Task { lesson: runner.lesson().clone(), index: runner.position().task, is_solved }
     }
 }

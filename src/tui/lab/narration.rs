@@ -10,7 +10,7 @@
 //! | The marks on cards and logs, and the bright rows of the trail | The moment at which the key began |
 
 use super::Lab;
-use crate::account::{Account, Explanation, Scene};
+use crate::account::{Explanation, StepContext, StepDescription};
 use crate::history::timeline::Timeline;
 use crate::history::{History, MomentId};
 use crate::model::{Event, Facts, UiText};
@@ -25,14 +25,14 @@ pub(crate) struct Narration {
     /// `None` at the start of a run.
     told: Option<Arc<Told>>,
     /// The accounts of the other steps that the words cover. The trail takes them, which saves it a replay.
-    pub other_accounts: Vec<Account>,
+    pub other_descriptions: Vec<StepDescription>,
 }
 
 #[derive(Debug)]
 struct Told {
     explanation: Explanation,
     /// The account of the step that has the explanation's outcome.
-    account: Account,
+    account: StepDescription,
 }
 
 /// How the run has come to its current step.
@@ -50,21 +50,25 @@ pub(super) enum Arrival {
 }
 
 impl Narration {
-    fn new(from: MomentId, explained: Option<(Explanation, Vec<Account>)>) -> Narration {
-        let (explanation, mut accounts) = explained.unwrap_or_default();
-        let main = accounts.iter().position(|account| Some(account.step.number) == explanation.step);
-        let told = main.map(|main| Arc::new(Told { explanation, account: accounts.remove(main) }));
-        Narration { from, told, other_accounts: accounts }
+    fn new(from: MomentId, explained: Option<(Explanation, Vec<StepDescription>)>) -> Narration {
+        let (explanation, mut descriptions) = explained.unwrap_or_default();
+        let main =
+            descriptions.iter().position(|description| Some(description.step.number) == explanation.step);
+        let told = main.map(|main| Arc::new(Told { explanation, account: descriptions.remove(main) }));
+        Narration { from, told, other_descriptions: descriptions }
     }
 
     /// For a step that no key has led to: the latest news after step number `after`, as if a key had just played it.
     pub(super) fn of_latest_news(history: &History, after: u64) -> Narration {
         let news = Explanation::of_latest_news(history, after);
         let first_step = news.as_ref().map_or(0, |(explanation, _)| explanation.first_step);
-        Narration::new(Timeline::of(history).id(first_step.saturating_sub(1)).unwrap_or_default(), news)
+        Narration::new(
+            Timeline::of(history).moment_id(first_step.saturating_sub(1)).unwrap_or_default(),
+            news,
+        )
     }
 
-    pub fn account(&self) -> Option<&Account> {
+    pub fn description(&self) -> Option<&StepDescription> {
         self.told.as_ref().map(|told| &told.account)
     }
 }
@@ -85,8 +89,8 @@ impl Lab {
     pub(crate) fn explained_step(&self) -> Option<&Step> {
         self.cache
             .narration
-            .account()
-            .map(|account| &account.step)
+            .description()
+            .map(|description| &description.step)
             .filter(|step| step.number <= self.facts.step)
     }
 
@@ -95,16 +99,17 @@ impl Lab {
         let history = self.session.history();
         let steps = self.session.steps_in_phase();
         let timeline = Timeline::of(history);
-        let before_phase = timeline.here() - steps;
+        let before_phase = timeline.current_step_number() - steps;
 
-        let mut phase = (before_phase + 1..=timeline.here()).filter_map(|number| timeline.moment(number));
+        let mut phase =
+            (before_phase + 1..=timeline.current_step_number()).filter_map(|number| timeline.moment(number));
         // On a lossy network, `→` stops even for a lost heartbeat.
         let has_loss = self.loss() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
         let has_news = self.explained_step().is_some_and(|news| news.number > before_phase);
 
         // A trace opens at the one step that its verdict is about.
         if (has_loss || (has_news && steps > 1)) && self.session.setup().recording.is_none() {
-            let from = timeline.id(before_phase).unwrap_or_default();
+            let from = timeline.moment_id(before_phase).unwrap_or_default();
             self.refresh_after(Arrival::Phase { from, steps: steps as usize });
         }
     }
@@ -119,15 +124,16 @@ impl Lab {
         match (arrival, shown) {
             (Arrival::Return(narration), _) => narration,
             (Arrival::Phase { from, steps }, _) if steps > 0 => {
-                Narration::new(from, Explanation::with_accounts(history, steps))
+                Narration::new(from, Explanation::with_descriptions(history, steps))
             }
             (_, None) => Narration::of_latest_news(history, 0),
             _ if history.cursor() == self.cache.moment => earlier.clone(),
             (Arrival::Routine, _) => with_earlier_words(),
             (Arrival::PlayedStep, Some(shown)) => {
                 let narration = self.narrate_command(self.cache.moment, shown);
-                let is_idle =
-                    narration.account().is_some_and(|account| account.is_idle(&Timeline::of(history)));
+                let is_idle = narration
+                    .description()
+                    .is_some_and(|description| description.is_idle(&Timeline::of(history)));
                 if is_idle && earlier.told.is_some() { with_earlier_words() } else { narration }
             }
             (Arrival::Command(from) | Arrival::Phase { from, .. }, Some(shown)) => {
@@ -142,15 +148,20 @@ impl Lab {
         let is_single_step =
             from == self.cache.moment && history.moment(cursor).is_some_and(|step| step.parent == from);
 
-        if is_single_step && let Some(step) = history.last().filter(|step| !is_deliberate_drop(step)) {
+        if is_single_step && let Some(step) = history.last_step().filter(|step| !is_deliberate_drop(step)) {
             // The facts on the screen save a replay.
-            let scene =
-                Scene { history, previous: from, step, earlier: shown.safety(), cluster: history.present() };
-            let accounts = vec![Account::of(&scene)];
-            Narration::new(from, Some((Explanation::of(&accounts, &scene), accounts)))
+            let scene = StepContext {
+                history,
+                previous: from,
+                step,
+                earlier: shown.safety(),
+                cluster: history.cluster(),
+            };
+            let descriptions = vec![StepDescription::of(&scene)];
+            Narration::new(from, Some((Explanation::of(&descriptions, &scene), descriptions)))
         } else if let Some(phase) = self.phases.played.get(&cursor) {
             phase.narration.clone()
-        } else if history.leads_to(from, cursor) {
+        } else if history.is_ancestor(from, cursor) {
             Narration { from, ..Narration::of_latest_news(history, history.depth(from)) }
         } else {
             Narration::of_latest_news(history, history.depth(cursor).saturating_sub(1))
@@ -161,5 +172,5 @@ impl Lab {
 /// Whether a step drops a message that could have arrived. Such a step is explained together with the drops just before
 /// it, which needs a replay.
 pub(super) fn is_deliberate_drop(step: &Step) -> bool {
-    matches!(step.event, Event::Drop(_)) && step.lost.is_none()
+    matches!(step.event, Event::Drop(_)) && step.loss_reason.is_none()
 }

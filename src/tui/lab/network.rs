@@ -11,12 +11,12 @@ pub(crate) const SLOW_LATENCY: TimeRange = TimeRange(400, 400);
 impl Lab {
     /// The percentage of messages that the network loses.
     pub fn loss(&self) -> u8 {
-        self.session.present().loss()
+        self.session.cluster().loss_percent()
     }
 
     /// Whether no link is cut, slow or lossy.
     pub(crate) fn is_network_whole(&self) -> bool {
-        !self.facts.has_cuts() && self.facts.slow.is_empty() && self.loss() == 0
+        !self.facts.has_cuts() && self.facts.slow_links.is_empty() && self.loss() == 0
     }
 
     /// Whether the link from one node to another has been given its own latency.
@@ -26,18 +26,19 @@ impl Lab {
 
     /// If a phase is a timeout that came before its node's messages on slow links, says how far those still have to go.
     pub(crate) fn overtaken_by(&self, phase: &[Step]) -> Option<UiText> {
-        let [timeout @ Step { event: Event::Fire(node, ..), .. }] = phase else { return None };
-        let (before, _) = timeout.change.as_ref()?;
-        let drives_round = |node: &NodeFacts| matches!(node.activity(), Activity::Asks | Activity::Leads);
+        let [timeout @ Step { event: Event::Timeout(node, ..), .. }] = phase else { return None };
+        let (before, _) = timeout.before_and_after.as_ref()?;
+        let drives_round =
+            |node: &NodeFacts| matches!(node.activity(), Activity::Campaigning | Activity::Leading);
 
         let overtaken = self.facts.messages.iter().filter(|flight| {
             let message = flight.message();
-            let was_under_way = message.step() < timeout.number && flight.due > timeout.time;
+            let was_under_way = message.sent_in_step() < timeout.number && flight.due > timeout.time;
             // A node with a round of its own waits for replies, and any other for the node that has one.
             let is_awaited = if message.to() == *node {
                 drives_round(before) || self.facts.node(message.from()).is_some_and(drives_round)
             } else {
-                message.from() == *node && drives_round(before) && self.facts.arrives(message.to(), *node)
+                message.from() == *node && drives_round(before) && self.facts.can_deliver(message.to(), *node)
             };
             was_under_way && is_awaited && self.arrives(flight) && self.is_slow(message.from(), message.to())
         });
@@ -51,9 +52,9 @@ impl Lab {
         let is_allowed = |event: &Event| self.forbidden(&event.clone().into()).is_none();
 
         let mut events: Vec<Event> =
-            self.facts.slow_ends().into_iter().map(|ends| Event::Slow(ends, None)).collect();
+            self.facts.slow_link_selections().into_iter().map(|ends| Event::SetLatency(ends, None)).collect();
         if self.loss() > 0 {
-            events.push(Event::Loss(0));
+            events.push(Event::SetLoss(0));
         }
         events.retain(is_allowed);
 
@@ -63,6 +64,6 @@ impl Lab {
         if self.facts.has_cuts() {
             events.push(heal);
         }
-        ScriptCommand::Each(events)
+        ScriptCommand::AtEachNode(events)
     }
 }

@@ -5,7 +5,7 @@
 
 use super::Lab;
 use crate::history::MomentId;
-use crate::search::exact::{ExactOutlook, Finding, Inexact};
+use crate::search::exact::{ExactOutlook, ItemVerdict, NoExactOutlook};
 use crate::search::{Background, Outlook};
 use crate::session::outlook::verdicts;
 use crate::tui::list::step_wrapping;
@@ -18,7 +18,7 @@ pub(super) mod view;
 #[derive(Debug, Default)]
 pub struct OutlookPane {
     /// The exact outlook or the reason why there is none, with the [origin](Lab::origin) that it belongs to.
-    exact: Option<((MomentId, usize), Result<ExactOutlook, Inexact>)>,
+    exact: Option<((MomentId, usize), Result<ExactOutlook, NoExactOutlook>)>,
     /// The bounded search, if there is no exact outlook.
     cached: Option<CachedOutlook>,
     selected: usize,
@@ -53,7 +53,7 @@ impl Lab {
     }
 
     /// The exact outlook of this step, or why there is none. `None` until it has been computed.
-    pub fn exact_outlook(&self) -> Option<&Result<ExactOutlook, Inexact>> {
+    pub fn exact_outlook(&self) -> Option<&Result<ExactOutlook, NoExactOutlook>> {
         let (origin, outlook) = self.searches.outlook.exact.as_ref()?;
         if *origin == self.origin() { Some(outlook) } else { None }
     }
@@ -61,7 +61,7 @@ impl Lab {
     /// The number of rows that can be selected in the outlook pane.
     pub fn outlook_rows(&self) -> usize {
         match self.exact_outlook() {
-            Some(Ok(exact)) => verdicts::listed(exact).len(),
+            Some(Ok(exact)) => verdicts::listed_verdicts(exact).len(),
             _ => self.outlook().map_or(0, |outlook| outlook.prospects.len()),
         }
     }
@@ -73,9 +73,9 @@ impl Lab {
     }
 
     /// The exact outlook, if there is one, and its finding in the selected row.
-    pub fn selected_outcome(&self) -> Option<(&ExactOutlook, &Finding)> {
+    pub fn selected_outcome(&self) -> Option<(&ExactOutlook, &ItemVerdict)> {
         let exact = self.exact_outlook()?.as_ref().ok()?;
-        let finding = verdicts::listed(exact).get(self.selected_outlook_row()?)?;
+        let finding = verdicts::listed_verdicts(exact).get(self.selected_outlook_row()?)?;
         Some((exact, finding))
     }
 

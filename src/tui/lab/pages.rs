@@ -6,7 +6,7 @@ use super::pane::Pane;
 use super::{Lab, Notice};
 use crate::model::text::join;
 use crate::session::show::history_views;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::Item;
 use ratatui::layout::Rect;
@@ -17,7 +17,7 @@ pub(super) const GUARANTEES: [Pane; 3] = [Pane::Guarantees, Pane::Verdicts, Pane
 struct Page {
     /// The catalog key of its title.
     title: String,
-    open: Action,
+    open: LabCommand,
 }
 
 /// The names of the printed views that come with the timeline.
@@ -40,11 +40,11 @@ fn other_pages(lab: &Lab) -> Vec<Page> {
 
     let mut pages: Vec<Page> = match lab.panes.side() {
         Some(Pane::Printed) if !lab.shows_run_to_given() => history_pages(lab)
-            .map(|name| Page { title: format!("pane.{name}"), open: Action::TogglePrintedView(name) })
+            .map(|name| Page { title: format!("pane.{name}"), open: LabCommand::TogglePrintedView(name) })
             .collect(),
         Some(side) if GUARANTEES.contains(&side) => {
             let allowed = GUARANTEES.into_iter().filter(is_allowed);
-            allowed.map(|pane| Page { title: pane.title(), open: Action::TogglePane(pane) }).collect()
+            allowed.map(|pane| Page { title: pane.title(), open: LabCommand::TogglePane(pane) }).collect()
         }
         _ => Vec::new(),
     };
@@ -66,14 +66,15 @@ pub(super) fn next(lab: &Lab) -> ActionResult {
 }
 
 /// What `backtab` does: it opens the previous page, or in a view without pages, focuses the previous pane.
-pub(super) fn previous_page_or_pane(lab: &Lab) -> Action {
-    other_pages(lab).pop().map_or(Action::MoveFocus(-1), |page| page.open)
+pub(super) fn previous_page_or_pane(lab: &Lab) -> LabCommand {
+    other_pages(lab).pop().map_or(LabCommand::MoveFocus(-1), |page| page.open)
 }
 
 /// A button for each other page, for a touch screen.
 pub(super) fn buttons(cx: Context<'_>) -> Vec<Item> {
-    let button =
-        |page: Page| Item::button(&page.title, cx.catalog.get(&page.title), [UiCommand::Action(page.open)]);
+    let button = |page: Page| {
+        Item::button(&page.title, cx.catalog.get(&page.title), [UiCommand::LabCommand(page.open)])
+    };
     other_pages(cx.lab).into_iter().map(button).collect()
 }
 
@@ -89,10 +90,10 @@ pub(super) fn draw_list(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) 
 impl Lab {
     /// Opens the past leaders, if there are any, before the timeline opens, and closes them before it closes.
     pub(super) fn toggle_history_pages(&mut self) {
-        let has_had_leader = self.facts.clients.service.leaderships().next().is_some();
+        let has_had_leader = self.facts.clients.availability.leaderships().next().is_some();
         if self.panes.has_timeline() {
             if self.panes.side() == Some(Pane::Printed) {
-                self.focus(Pane::Next);
+                self.focus(Pane::InFlight);
             }
         } else if let Some(name) = history_pages(self).next().filter(|_| has_had_leader) {
             self.panes.set_printed(name);

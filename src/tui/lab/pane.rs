@@ -9,13 +9,13 @@ use crate::pseudocode::LineId;
 pub enum Pane {
     /// The pending messages and timers.
     #[default]
-    Next,
+    InFlight,
     /// The last event and its reasons.
-    Now,
+    Explanation,
     /// A row for each node, with its log.
-    Servers,
+    Nodes,
     /// The timeline with its branches.
-    Time,
+    Timeline,
     /// The inside of the selected message or node. It takes the focus only to be scrolled.
     Inspector,
     /// What can still happen.
@@ -34,17 +34,34 @@ impl Pane {
     /// The panes with a fixed title, in tab order.
     pub const ALL: [Pane; 9] = {
         use Pane::*;
-        [Next, Now, Servers, Time, Outlook, Algorithm, Verdicts, Clients, Guarantees]
+        [InFlight, Explanation, Nodes, Timeline, Outlook, Algorithm, Verdicts, Clients, Guarantees]
     };
 
     /// Whether it opens over the right column.
     pub fn is_side_pane(self) -> bool {
-        !matches!(self, Pane::Next | Pane::Now | Pane::Servers | Pane::Time | Pane::Inspector)
+        !matches!(self, Pane::InFlight | Pane::Explanation | Pane::Nodes | Pane::Timeline | Pane::Inspector)
     }
 
-    /// The catalog key of its title, derived from the variant name.
+    /// Its name in catalog keys.
+    pub fn name(self) -> &'static str {
+        match self {
+            Pane::InFlight => "next",
+            Pane::Explanation => "now",
+            Pane::Nodes => "servers",
+            Pane::Timeline => "time",
+            Pane::Inspector => "inspector",
+            Pane::Outlook => "outlook",
+            Pane::Algorithm => "algorithm",
+            Pane::Verdicts => "verdicts",
+            Pane::Clients => "clients",
+            Pane::Guarantees => "guarantees",
+            Pane::Printed => "printed",
+        }
+    }
+
+    /// The catalog key of its title.
     pub fn title(self) -> String {
-        format!("pane.{self:?}").to_lowercase()
+        format!("pane.{}", self.name())
     }
 }
 
@@ -126,9 +143,9 @@ impl Panes {
     pub(super) fn set_focus(&mut self, pane: Pane) {
         self.focus = pane;
         match pane {
-            Pane::Next | Pane::Now => self.side = None,
-            Pane::Time => self.timeline = true,
-            Pane::Servers | Pane::Inspector => {}
+            Pane::InFlight | Pane::Explanation => self.side = None,
+            Pane::Timeline => self.timeline = true,
+            Pane::Nodes | Pane::Inspector => {}
             side_pane => self.side = Some(side_pane),
         }
     }
@@ -229,15 +246,17 @@ impl Panes {
     }
 
     /// The panes that the tab key visits.
-    pub fn open(&self) -> Vec<Pane> {
+    pub fn open_panes(&self) -> Vec<Pane> {
         let mut panes = match self.side {
             Some(side) => vec![side],
-            None if self.inspector && !self.sequence => vec![Pane::Next, Pane::Inspector, Pane::Now],
-            None => vec![Pane::Next, Pane::Now],
+            None if self.inspector && !self.sequence => {
+                vec![Pane::InFlight, Pane::Inspector, Pane::Explanation]
+            }
+            None => vec![Pane::InFlight, Pane::Explanation],
         };
-        panes.push(Pane::Servers);
+        panes.push(Pane::Nodes);
         if self.timeline {
-            panes.push(Pane::Time);
+            panes.push(Pane::Timeline);
         }
         panes
     }

@@ -2,7 +2,7 @@
 
 /// What a turn of background work has led to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Poll {
+pub(crate) enum WorkStatus {
     /// There was no work of this kind.
     Idle,
     /// The work needs further turns.
@@ -11,9 +11,9 @@ pub(crate) enum Poll {
     Finished,
 }
 
-impl Poll {
+impl WorkStatus {
     /// The state of work that was in progress and may now have finished.
-    pub(crate) fn after_turn(has_finished: bool) -> Poll {
-        if has_finished { Poll::Finished } else { Poll::Running }
+    pub(crate) fn after_turn(has_finished: bool) -> WorkStatus {
+        if has_finished { WorkStatus::Finished } else { WorkStatus::Running }
     }
 }

@@ -1,7 +1,7 @@
 //! Where a client's request goes: the one that the user sends, and those that arrive during playback.
 
 use super::Lab;
-use crate::model::{Activity, Answer, Event, NodeFacts, NodeId};
+use crate::model::{Activity, Event, NodeFacts, NodeId, RequestStatus};
 
 /// How long the automatic client waits for a confirmation before it sends its next write, in virtual milliseconds.
 const PATIENCE_MS: u64 = 300;
@@ -18,7 +18,7 @@ pub struct Recipient {
 
 /// Whether a node would take a request now.
 pub(super) fn serves(node: &NodeFacts) -> bool {
-    node.up && !node.paused && !(node.profile.refuses)(node)
+    node.up && !node.paused && !(node.profile.refuses_requests)(node)
 }
 
 impl Lab {
@@ -53,18 +53,25 @@ impl Lab {
 
     /// The catalog key of the reason why the selected node would not serve a request.
     pub(crate) fn rejection_key(&self) -> &'static str {
-        let decides_one_value = self.facts.profile.purpose.one;
-        match self.facts.node(self.selection.node).filter(|node| !node.paused).map(|node| node.status.doing) {
-            Some(Activity::Knows) if decides_one_value => "prompt.has-decided",
-            Some(Activity::Asks | Activity::Leads) if decides_one_value => "prompt.is-proposing",
-            Some(Activity::Rests | Activity::Asks) if self.facts.holds_elections() => "prompt.not-leader",
+        let decides_one_value = self.facts.profile.liveness.is_single_decree;
+        match self
+            .facts
+            .node(self.selection.node)
+            .filter(|node| !node.paused)
+            .map(|node| node.status.activity)
+        {
+            Some(Activity::Decided) if decides_one_value => "prompt.has-decided",
+            Some(Activity::Campaigning | Activity::Leading) if decides_one_value => "prompt.is-proposing",
+            Some(Activity::Following | Activity::Campaigning) if self.facts.holds_elections() => {
+                "prompt.not-leader"
+            }
             _ => "prompt.will-reject",
         }
     }
 
     /// Whether this kind of run can have automatic writes.
     pub(crate) fn takes_automatic_writes(&self) -> bool {
-        !self.facts.profile.purpose.one
+        !self.facts.profile.liveness.is_single_decree
             && self.mode.task().is_none()
             && self.session.setup().recording.is_none()
     }
@@ -84,7 +91,7 @@ impl Lab {
 
     /// Whether the last few requests all wait at this node. More would show nothing new, and each is sent again and again.
     fn has_backlog(&self, server: NodeId) -> bool {
-        let latest = self.facts.clients.newest().take(MAX_WAITING_WRITES);
+        let latest = self.facts.clients.newest_first().take(MAX_WAITING_WRITES);
         latest.filter(|(_, request)| request.node == server && request.is_pending()).count()
             == MAX_WAITING_WRITES
     }
@@ -92,10 +99,10 @@ impl Lab {
     /// Whether the automatic client still waits for this node to confirm the last request. Without this wait, a node
     /// that cannot commit would collect a write in every step, and time would not advance.
     fn awaits_confirmation(&self, server: NodeId) -> bool {
-        let Some((_, last)) = self.facts.clients.newest().next() else { return false };
-        let is_confirmed = matches!(last.answer, Answer::Told(_));
-        let is_recent = self.facts.time < last.asked.time + PATIENCE_MS;
-        let can_wait = self.session.present().next().is_some();
+        let Some((_, last)) = self.facts.clients.newest_first().next() else { return false };
+        let is_confirmed = matches!(last.status, RequestStatus::Acknowledged(_));
+        let is_recent = self.facts.time < last.made_at.time + PATIENCE_MS;
+        let can_wait = self.session.cluster().next_event().is_some();
         last.node == server && !is_confirmed && is_recent && can_wait
     }
 }

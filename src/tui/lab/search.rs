@@ -3,12 +3,12 @@
 //! Its result is a list of script commands, which is played in a new branch of the history so that the user can step
 //! through it.
 
-use super::poll::Poll;
+use super::poll::WorkStatus;
 use super::{Lab, Notice};
 use crate::history::MomentId;
 use crate::model::{Diagnostic, UiText};
-use crate::search::{self, Background, Report, Search};
-use crate::session::{FOUND, Stop};
+use crate::search::{self, Background, Search, SearchReport};
+use crate::session::{CommandError, FOUND_BRANCH};
 use crate::sim::script::ScriptCommand;
 use std::time::Duration;
 
@@ -25,15 +25,15 @@ pub struct SearchTask {
     /// The step from which the search started.
     moment: MomentId,
     elapsed: Duration,
-    report: Report,
+    report: SearchReport,
     /// Whether the search is expected to find nothing, because no bug is injected.
     expects_no_result: bool,
     /// The search while it runs; dropping it stops it.
-    search: Option<Background<Report>>,
+    search: Option<Background<SearchReport>>,
 }
 
 impl SearchTask {
-    pub fn report(&self) -> &Report {
+    pub fn report(&self) -> &SearchReport {
         &self.report
     }
 
@@ -43,7 +43,7 @@ impl SearchTask {
     }
 
     pub fn has_found(&self) -> bool {
-        !self.report.lines.is_empty()
+        !self.report.commands.is_empty()
     }
 }
 
@@ -60,23 +60,23 @@ impl Lab {
     /// Closes the search, and plays the run that it has found.
     pub(super) fn play_found(&mut self) {
         if let Some(task) = self.searches.condition.take() {
-            self.play_in_new_branch(task.moment, &task.report.lines);
+            self.play_in_new_branch(task.moment, &task.report.commands);
         }
     }
 
     /// Starts to search from the current step for a state in which a typed condition holds.
     pub fn start_search(&mut self, text: &str) -> Result<(), Diagnostic> {
         if self.mode.mission().is_some() {
-            return Err(Diagnostic::plain("mission.off"));
+            return Err(Diagnostic::from_key("mission.off"));
         }
 
-        let present = self.session.present();
-        let question = search::read(text, present)?;
-        let search = Search::begin(present, &question, search::processors())?;
-        let condition = String::from(question.until.as_deref().unwrap_or(text).trim());
+        let cluster = self.session.cluster();
+        let question = search::parse(text, cluster)?;
+        let search = Search::begin(cluster, &question, search::processors())?;
+        let condition = String::from(question.goal.as_deref().unwrap_or(text).trim());
 
         self.searches.condition = Some(SearchTask {
-            expects_no_result: search::is_futile(present, &condition),
+            expects_no_result: search::is_futile(cluster, &condition),
             text: condition,
             moment: self.session.history().cursor(),
             elapsed: Duration::ZERO,
@@ -88,9 +88,9 @@ impl Lab {
     }
 
     /// Collects the progress of the search for a condition, and stops it once its time is up.
-    pub(super) fn poll_search(&mut self, elapsed: Duration) -> Poll {
-        let Some(task) = &mut self.searches.condition else { return Poll::Idle };
-        let Some(search) = &task.search else { return Poll::Idle };
+    pub(super) fn poll_search(&mut self, elapsed: Duration) -> WorkStatus {
+        let Some(task) = &mut self.searches.condition else { return WorkStatus::Idle };
+        let Some(search) = &task.search else { return WorkStatus::Idle };
 
         let (report, is_over) = search.poll();
         task.report = report;
@@ -98,9 +98,9 @@ impl Lab {
 
         if is_over || task.elapsed > SEARCH_TIMEOUT {
             task.search = None;
-            return Poll::Finished;
+            return WorkStatus::Finished;
         }
-        Poll::Running
+        WorkStatus::Running
     }
 
     /// Why the lesson forbids one of these commands, if it does.
@@ -134,10 +134,10 @@ impl Lab {
     }
 
     /// Runs commands in a new branch from `start`, and goes back there. Returns the name of the branch.
-    fn record_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) -> Result<String, Stop> {
+    fn record_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) -> Result<String, CommandError> {
         self.run_silently(ScriptCommand::Goto(start as u64))?;
-        let name = self.session.start_unique_branch(FOUND);
-        self.commands.journal.line(&ScriptCommand::Branch(name.clone()).to_string());
+        let name = self.session.start_unique_branch(FOUND_BRANCH);
+        self.commands.journal.record(&ScriptCommand::Branch(name.clone()).to_string());
 
         for command in commands {
             self.run_silently(command.clone())?;

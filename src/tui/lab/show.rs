@@ -2,7 +2,7 @@
 //!
 //! A view that needs a search, such as `dead-end`, is worked out in the background. Any key stops it.
 
-use super::poll::Poll;
+use super::poll::WorkStatus;
 use super::{Lab, Notice};
 use crate::history::MomentId;
 use crate::i18n::{Language, MessageCatalog};
@@ -10,7 +10,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::search::Background;
 use crate::search::background::run_or_spawn;
 use crate::session::show::ViewPrinter;
-use crate::sim::script::Placed;
+use crate::sim::script::LocatedText;
 use std::fmt;
 
 /// A view whose search is running.
@@ -31,7 +31,7 @@ impl fmt::Debug for PendingView {
 
 impl Lab {
     /// Prints the view that a typed line asks for, or starts its search.
-    pub(super) fn show_view(&mut self, view: Option<&Placed>, line: &str, catalog: &MessageCatalog) {
+    pub(super) fn show_view(&mut self, view: Option<&LocatedText>, line: &str, catalog: &MessageCatalog) {
         self.searches.view = None;
         let Some(search) = view.and_then(|view| self.session.start_view(view, catalog)) else {
             return self.print(self.session.show(view, catalog));
@@ -49,18 +49,18 @@ impl Lab {
     }
 
     /// Prints the pending view if its search has ended. It is dropped if the lab has moved to another step.
-    pub(super) fn poll_view(&mut self) -> Poll {
-        let Some(view) = self.searches.view.take() else { return Poll::Idle };
+    pub(super) fn poll_view(&mut self) -> WorkStatus {
+        let Some(view) = self.searches.view.take() else { return WorkStatus::Idle };
         if view.origin != self.origin() {
-            return Poll::Finished;
+            return WorkStatus::Finished;
         }
 
         let (Some(result), _) = view.search.poll() else {
             self.searches.view = Some(view);
-            return Poll::Running;
+            return WorkStatus::Running;
         };
         self.print(result.map(|print| print(view.language.catalog())));
-        Poll::Finished
+        WorkStatus::Finished
     }
 
     /// Stops the search for a view. Returns false if there is none.

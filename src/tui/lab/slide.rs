@@ -5,8 +5,8 @@ use super::layout::LaneRows;
 use super::narration::{Arrival, is_deliberate_drop};
 use super::{Lab, map, status, table, tracker, view};
 use crate::history::timeline::Timeline;
-use crate::session::phase::Plan;
-use crate::session::{Session, Stop};
+use crate::session::phase::PhasePlan;
+use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
 use crate::tui::widgets::frame::SIDES;
@@ -29,25 +29,25 @@ pub fn refresh(lab: &mut Lab, steps: usize) {
 
 /// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
 /// heartbeats before it.
-pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, Stop> {
+pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, CommandError> {
     let mut plan = lab.session.plan_phase(recorded);
     stop_at_drops(&mut plan);
     lab.session.run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
 
-    let steps = &plan.steps[plan.phase.unwrap_or(0)..];
+    let steps = &plan.steps[plan.phase_start.unwrap_or(0)..];
     let timeline = Timeline::of(lab.session.history());
-    let from = timeline.id(timeline.here() - steps.len() as u64).unwrap_or_default();
+    let from = timeline.moment_id(timeline.current_step_number() - steps.len() as u64).unwrap_or_default();
     lab.show_phase(from, steps);
     Ok(steps.len())
 }
 
 /// Ends a plan with the first messages that the user has dropped, if it would pass over them.
-fn stop_at_drops(plan: &mut Plan) {
-    let skipped = &plan.steps[..plan.phase.unwrap_or(0)];
+fn stop_at_drops(plan: &mut PhasePlan) {
+    let skipped = &plan.steps[..plan.phase_start.unwrap_or(0)];
     if let Some(first) = skipped.iter().position(is_deliberate_drop) {
         let count = skipped[first..].iter().take_while(|step| is_deliberate_drop(step)).count();
         plan.steps.truncate(first + count);
-        plan.phase = Some(first);
+        plan.phase_start = Some(first);
     }
 }
 

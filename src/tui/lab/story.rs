@@ -11,7 +11,7 @@ use crate::history::MomentId;
 use crate::model::{InjectedBug, UiText, Violation};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::ScriptCommand;
-use crate::what_if::Finding;
+use crate::what_if::FailingRun;
 use featured::FeaturedBug;
 use std::sync::Arc;
 
@@ -24,13 +24,13 @@ pub(super) mod view;
 #[derive(Debug, Default)]
 pub(super) struct Stories {
     /// At most one for each run.
-    opened: Vec<Story>,
+    opened: Vec<BugStory>,
     /// The index of the current run's.
     current: Option<usize>,
 }
 
 #[derive(Debug)]
-pub struct Story {
+pub struct BugStory {
     /// The name and the setup of its run.
     run: String,
     setup: Setup,
@@ -65,10 +65,10 @@ pub struct Subject {
     pub guarantee: Option<&'static str>,
     /// The moment of the failing run whose move the correct rule answers differently. Only a stored story names it.
     prevention: Option<MomentId>,
-    pub(crate) finding: Option<Arc<Finding>>,
+    pub(crate) finding: Option<Arc<FailingRun>>,
 }
 
-impl Story {
+impl BugStory {
     pub(super) fn is_failing(&self) -> bool {
         self.version == Version::Failing
     }
@@ -96,18 +96,19 @@ impl Lab {
     }
 
     /// The story in the current run, wherever the user is.
-    pub(super) fn story_of_run(&self) -> Option<&Story> {
+    pub(super) fn story_of_run(&self) -> Option<&BugStory> {
         let story = self.stories.opened.get(self.stories.current?)?;
         let is_in_history =
-            self.cache.start == self.session.starts() && story.end <= self.session.history().len();
+            self.cache.start == self.session.run_generation() && story.end <= self.session.history().len();
         is_in_history.then_some(story)
     }
 
     /// The story, while the current step is a part of it.
-    pub fn story(&self) -> Option<&Story> {
+    pub fn story(&self) -> Option<&BugStory> {
         let history = self.session.history();
         self.story_of_run().filter(|story| {
-            history.leads_to(history.cursor(), story.end) && history.leads_to(story.end, history.branch().tip)
+            history.is_ancestor(history.cursor(), story.end)
+                && history.is_ancestor(story.end, history.branch().tip)
         })
     }
 
@@ -116,7 +117,7 @@ impl Lab {
     }
 
     /// The story, unless the user has asked for something that its picture leaves out, such as a message in flight.
-    pub(super) fn pictured_story(&self) -> Option<&Story> {
+    pub(super) fn pictured_story(&self) -> Option<&BugStory> {
         let panes = &self.panes;
         let has_other_view = panes.has_map() || panes.has_sequence() || panes.has_timeline();
         let needs_messages =
@@ -130,7 +131,7 @@ impl Lab {
 
     /// Whether a story about exactly the injected bugs has been opened.
     pub(super) fn has_seen_bugs_fail(&self) -> bool {
-        self.stories.opened.iter().any(|story| story.subject.bugs == self.facts.broken)
+        self.stories.opened.iter().any(|story| story.subject.bugs == self.facts.injected_bugs)
     }
 
     /// The one violation that the screen names: that of the story's guarantee, or else the latest.
@@ -142,26 +143,31 @@ impl Lab {
 
     /// The featured bug whose stored story is about the protocol as it is now.
     fn injected_featured_bug(&self) -> Option<FeaturedBug> {
-        let [bug] = self.facts.broken[..] else { return None };
+        let [bug] = self.facts.injected_bugs[..] else { return None };
         featured::find(self.facts.profile, bug).filter(|_| self.runs_basic_algorithm())
     }
 
     /// The situation that shows the harm of the injected bugs, if all of them are in timers.
     pub(super) fn timer_bug_situation(&self) -> Option<&'static Situation> {
-        let bugs = &self.facts.broken;
+        let bugs = &self.facts.injected_bugs;
         situations::of_timer_bug(bugs.first()?).filter(|_| bugs.iter().all(|bug| bug.is_timer_bug()))
     }
 
     /// Whether no option or external server changes the algorithm. The roles of Paxos do not.
     fn runs_basic_algorithm(&self) -> bool {
         let config = &self.facts.config;
-        let mut changed = self.facts.profile.choices.iter().filter(|option| !config.is(option, option.usual));
-        changed.all(|option| option.name == crate::model::config::ACCEPTORS.name)
+        let mut changed = self
+            .facts
+            .profile
+            .options
+            .iter()
+            .filter(|option| !config.option_is(option, option.default_value));
+        changed.all(|option| option.name == crate::model::config::ACCEPTOR_COUNT.name)
             && self.session.setup().program.is_none()
     }
 
     /// What to press next in a story.
-    pub(super) fn story_hint(&self, story: &Story) -> UiText {
+    pub(super) fn story_hint(&self, story: &BugStory) -> UiText {
         let step = self.facts.step;
         if step < story.last_step {
             let is_before_failure = self.facts.safety().violations.is_empty();

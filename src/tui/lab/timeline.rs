@@ -17,7 +17,7 @@ use crate::history::timeline::Landmark;
 use crate::i18n::text_layout::{cut, width};
 use crate::model::Event;
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::widgets::paint::{Painter, below};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -78,8 +78,8 @@ impl Grid {
 impl Lab {
     pub fn toggle_timeline(&mut self) {
         self.panes.show_timeline(!self.panes.has_timeline());
-        if self.panes.focus() == Pane::Time {
-            self.focus(Pane::Next);
+        if self.panes.focus() == Pane::Timeline {
+            self.focus(Pane::InFlight);
         }
     }
 
@@ -94,7 +94,7 @@ impl Lab {
     }
 
     pub(super) fn switch_to_branch(&mut self, index: usize) {
-        self.run(ScriptCommand::Switch(self.session.history().branches()[index].name.clone()));
+        self.run(ScriptCommand::SwitchBranch(self.session.history().branches()[index].name.clone()));
     }
 }
 
@@ -111,7 +111,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (up, down) = theme.glyphs.scroll;
     let shown = tree::visible_rows(&grid.rows, current, lab.earlier_branch(), room);
     for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
-        let is_selected = grid.rows[index].branch == current && lab.panes.focus() == Pane::Time;
+        let is_selected = grid.rows[index].branch == current && lab.panes.focus() == Pane::Timeline;
         let has_hidden_above = position == 0 && index > 0;
         let has_hidden_below = position + 1 == room && index + 1 < grid.rows.len();
         let mark = if is_selected {
@@ -143,7 +143,7 @@ fn draw_branch(
     let name = cut(&history.branches()[branch].name, grid.name_width, theme.glyphs.more);
     let style = if branch == history.branch_index() { theme.strong } else { theme.dim };
     painter.put(line, (line.x, line.y), &format!("{mark}{name}"), style);
-    record_click(painter, line, Pane::Time, Some(Target::Branch(branch)));
+    record_click(painter, line, Pane::Timeline, Some(Target::Branch(branch)));
 
     draw_steps(painter, line, grid, index, cx);
     let Some(way_back) = &grid.way_back else { return };
@@ -167,7 +167,7 @@ fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     for ((name, steps), row) in runs.into_iter().rev().zip(area.rows()) {
         let values = [("name", name.clone().into()), ("count", steps.into())];
         painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), cx.theme.dim);
-        painter.click(row, Some(UiCommand::Action(Action::Run(ScriptCommand::Switch(name)))));
+        painter.click(row, Some(UiCommand::LabCommand(LabCommand::Run(ScriptCommand::SwitchBranch(name)))));
     }
 }
 
@@ -190,12 +190,13 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
             painter.put(line, (column, line.y), theme.glyphs.fork, theme.dim);
             continue;
         }
-        let moment = if depth == 0 { Some(0) } else { lab.session.history().own_moment(row.branch, depth) };
+        let moment =
+            if depth == 0 { Some(0) } else { lab.session.history().moment_created_on(row.branch, depth) };
         let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
         painter.put(line, (column, line.y), sign, style);
         if let Some(id) = moment {
             let cell = Rect::new(column, line.y, window.spacing as u16, 1);
-            record_click(painter, cell, Pane::Time, Some(Target::Moment(id)));
+            record_click(painter, cell, Pane::Timeline, Some(Target::Moment(id)));
         }
     }
 
@@ -215,7 +216,7 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
     let theme = cx.theme;
     let history = cx.lab.session.history();
     let moment = history.moment(id);
-    let has_violation = moment.is_some_and(|moment| !moment.mark.violated_guarantees().is_empty());
+    let has_violation = moment.is_some_and(|moment| !moment.summary.violated_guarantees().is_empty());
     let style = if has_violation { theme.bad } else { theme.strong };
 
     if id == history.cursor() {
@@ -232,7 +233,7 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
         Some(Event::Crash(_)) => ("k", style),
         Some(Event::Restart(_)) => ("r", style),
         Some(Event::Request(..)) => ("c", style),
-        Some(Event::Fire(_, timer, _)) if !timer.beats => ("t", style),
+        Some(Event::Timeout(_, timer, _)) if !timer.is_heartbeat => ("t", style),
         _ => (theme.glyphs.wait, theme.dim),
     }
 }
@@ -241,9 +242,9 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
 fn landmark(cx: Context<'_>, id: MomentId) -> Option<&'static str> {
     let glyphs = cx.theme.glyphs;
     let moment = cx.lab.session.history().moment(id)?;
-    Some(match moment.mark.touch.landmark()? {
-        Landmark::Leader => glyphs.leader,
+    Some(match moment.summary.changed_fields.landmark()? {
+        Landmark::NewLeader => glyphs.leader,
         Landmark::Overwritten => glyphs.overwritten,
-        Landmark::Told => glyphs.yes,
+        Landmark::ClientReply => glyphs.yes,
     })
 }

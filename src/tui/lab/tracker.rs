@@ -3,7 +3,7 @@
 
 use super::Lab;
 use super::context::Context;
-use crate::model::overview::{Round, RoundKind, RoundState, Topic};
+use crate::model::overview::{RoundKind, RoundMessageFilter, RoundState, TrackedRound};
 use crate::model::{Activity, AnyEnvelope};
 use crate::protocol::news::is_reply;
 use crate::tui::widgets::paint::Painter;
@@ -36,9 +36,10 @@ impl Lab {
     }
 
     /// The rounds for this many rows, in the order of their nodes, so that they do not change places.
-    pub fn tracked_rounds(&self, rows: u16) -> Vec<&Round> {
+    pub fn tracked_rounds(&self, rows: u16) -> Vec<&TrackedRound> {
         // Before anything has happened, the phases show what is to come. Later they would pass for a request.
-        let is_shown = |round: &&Round| round.state != RoundState::Waiting || self.cache.requests.is_empty();
+        let is_shown =
+            |round: &&TrackedRound| round.state != RoundState::NotStarted || self.cache.requests.is_empty();
         let Some(tracked) = self.tracked_round().filter(is_shown) else { return Vec::new() };
 
         let rivals = self.rival_rounds(tracked);
@@ -46,51 +47,53 @@ impl Lab {
             return vec![tracked];
         }
 
-        let others = rivals.into_iter().filter(|round| round.node != tracked.node);
-        let second = others.min_by_key(|round| round.node != Some(self.selection.node));
-        let mut rounds: Vec<&Round> = second.into_iter().chain([tracked]).collect();
-        rounds.sort_by_key(|round| round.node);
+        let others = rivals.into_iter().filter(|round| round.owner != tracked.owner);
+        let second = others.min_by_key(|round| round.owner != Some(self.selection.node));
+        let mut rounds: Vec<&TrackedRound> = second.into_iter().chain([tracked]).collect();
+        rounds.sort_by_key(|round| round.owner);
         rounds
     }
 
     /// The latest round of each node that competes for a majority, the newest first.
-    fn rival_rounds(&self, tracked: &Round) -> Vec<&Round> {
+    fn rival_rounds(&self, tracked: &TrackedRound) -> Vec<&TrackedRound> {
         if !self.facts.decides_by_majority() {
             return Vec::new();
         }
 
-        let mut latest: Vec<&Round> = Vec::new();
-        for round in self.cache.overview.rounds.iter().rev().map(Round::shown) {
-            if latest.iter().all(|later| later.node != round.node) {
+        let mut latest: Vec<&TrackedRound> = Vec::new();
+        for round in self.cache.overview.rounds.iter().rev().map(TrackedRound::round_to_show) {
+            if latest.iter().all(|later| later.owner != round.owner) {
                 latest.push(round);
             }
         }
 
         latest.retain(|round| {
-            let node = round.node.and_then(|node| self.facts.node(node));
+            let node = round.owner.and_then(|node| self.facts.node(node));
             let is_active =
-                node.is_some_and(|node| matches!(node.activity(), Activity::Asks | Activity::Leads));
+                node.is_some_and(|node| matches!(node.activity(), Activity::Campaigning | Activity::Leading));
             // The ballot that the words are about must not hide one that is still running.
-            let is_explained_ballot = self.facts.profile.purpose.one && round.node == tracked.node;
+            let is_explained_ballot =
+                self.facts.profile.liveness.is_single_decree && round.owner == tracked.owner;
             is_contest(round)
-                && (round.has_just_passed() || is_explained_ballot || (is_active && round.is_open()))
+                && (round.has_just_passed_phase() || is_explained_ballot || (is_active && round.is_open()))
         });
         latest
     }
 
     /// The most relevant round. Of equally relevant ones, it is the newest.
-    pub fn tracked_round(&self) -> Option<&Round> {
-        let rounds: Vec<&Round> = self.cache.overview.rounds.iter().map(Round::shown).collect();
+    pub fn tracked_round(&self) -> Option<&TrackedRound> {
+        let rounds: Vec<&TrackedRound> =
+            self.cache.overview.rounds.iter().map(TrackedRound::round_to_show).collect();
         let current = (0..rounds.len()).filter(|index| !yields(rounds[*index], &rounds[index + 1..]));
         current.map(|index| rounds[index]).max_by_key(|round| self.relevance(round))
     }
 
-    fn relevance(&self, round: &Round) -> Relevance {
-        let is_selected = round.node == Some(self.selection.node);
+    fn relevance(&self, round: &TrackedRound) -> Relevance {
+        let is_selected = round.owner == Some(self.selection.node);
         Relevance {
             is_asked_for: is_selected && self.has_just_selected_node(),
             owns_message: self.explained_message().is_some_and(|message| belongs_to(message, round)),
-            has_just_passed: round.has_just_passed(),
+            has_just_passed: round.has_just_passed_phase(),
             is_running: round.state == RoundState::Running,
             is_selected,
         }
@@ -98,28 +101,28 @@ impl Lab {
 
     /// The message that the words are about: the one that their step has handled, or else the first that it has sent.
     pub(super) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
-        let step = &self.cache.narration.account()?.step;
+        let step = &self.cache.narration.description()?.step;
         step.message().or(step.sent.first().map(|message| &**message))
     }
 }
 
 /// A finished round yields to a newer open one of its node, once its full slots have been seen.
-fn yields(round: &Round, newer: &[&Round]) -> bool {
-    let is_over = round.state == RoundState::Done && !round.has_just_passed();
-    is_over && newer.iter().any(|newer| newer.node == round.node && newer.is_open())
+fn yields(round: &TrackedRound, newer: &[&TrackedRound]) -> bool {
+    let is_over = round.state == RoundState::Done && !round.has_just_passed_phase();
+    is_over && newer.iter().any(|newer| newer.owner == round.owner && newer.is_open())
 }
 
 /// Whether a round is an election or a ballot, and not the work of an elected leader.
-fn is_contest(round: &Round) -> bool {
-    !matches!(round.kind, RoundKind::Entry(_) | RoundKind::Repair)
+fn is_contest(round: &TrackedRound) -> bool {
+    !matches!(round.kind, RoundKind::ReplicateEntry(_) | RoundKind::LogRepair)
 }
 
-fn belongs_to(message: &dyn AnyEnvelope, round: &Round) -> bool {
+fn belongs_to(message: &dyn AnyEnvelope, round: &TrackedRound) -> bool {
     let (asker, asked) =
         if is_reply(message) { (message.to(), message.from()) } else { (message.from(), message.to()) };
-    match &round.topic {
-        Topic::AnyRequest => round.node == Some(asker),
-        Topic::RequestsTo(nodes) => round.node == Some(asker) && nodes.contains(asked),
-        Topic::Field(name, value) => message.field(name).as_ref() == Some(value),
+    match &round.message_filter {
+        RoundMessageFilter::AnyRequest => round.owner == Some(asker),
+        RoundMessageFilter::RequestsTo(nodes) => round.owner == Some(asker) && nodes.contains(asked),
+        RoundMessageFilter::Field(name, value) => message.field(name).as_ref() == Some(value),
     }
 }

@@ -1,7 +1,7 @@
 //! The what-if verdicts on the protocol as it is now, with its injected bugs and options.
 //!
 //! A search in the background tries many runs of the protocol. Its *verdicts* say whether the protocol is still safe
-//! and still makes progress, and a [`Finding`] is a run in which it fails. The user can *watch* that run, which then
+//! and still makes progress, and a [`FailingRun`] is a run in which it fails. The user can *watch* that run, which then
 //! becomes a [story](super::story).
 
 use super::Lab;
@@ -9,7 +9,7 @@ use super::pane::Pane;
 use crate::catalog::Setup;
 use crate::model::UiText;
 use crate::search::Background;
-use crate::what_if::{Finding, Report, check_supported};
+use crate::what_if::{FailingRun, WhatIfReport, check_supported};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -46,16 +46,16 @@ impl VerdictsPane {
 pub struct Verdicts {
     /// The setup that is being judged.
     subject: Setup,
-    report: Report,
+    report: WhatIfReport,
     elapsed: Duration,
     /// The search while it runs; dropping it stops it.
-    search: Option<Background<Report>>,
+    search: Option<Background<WhatIfReport>>,
 }
 
 impl Lab {
     /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
     pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
-        let is_special = self.facts.config.secret
+        let is_special = self.facts.config.hides_bugs
             || self.mode.task().is_some()
             || self.session.setup().recording.is_some();
         if is_special {
@@ -67,7 +67,7 @@ impl Lab {
     /// Whether the open pane shows verdicts.
     pub fn shows_verdicts(&self) -> bool {
         let is_wanted = match self.panes.side() {
-            Some(Pane::Algorithm) => !self.facts.broken.is_empty() && !self.is_watching(),
+            Some(Pane::Algorithm) => !self.facts.injected_bugs.is_empty() && !self.is_watching(),
             side => side == Some(Pane::Verdicts),
         };
         is_wanted && self.check_verdicts_apply().is_ok()
@@ -76,7 +76,7 @@ impl Lab {
     /// The setup to judge: that of the run, with the bugs and options of the current step.
     pub(crate) fn verdict_subject(&self) -> Setup {
         let mut setup = self.session.setup().clone();
-        setup.broken = self.facts.broken.clone();
+        setup.injected_bugs = self.facts.injected_bugs.clone();
         setup.config = self.facts.config;
         setup
     }
@@ -96,12 +96,12 @@ impl Lab {
         config.nodes = self.facts.config.nodes;
 
         subject.profile().name == self.facts.profile.name
-            && subject.broken == self.facts.broken
+            && subject.injected_bugs == self.facts.injected_bugs
             && config == self.facts.config
     }
 
     /// The run behind the verdicts that are shown, if one fails.
-    pub(crate) fn failing_run(&self) -> Option<&Arc<Finding>> {
+    pub(crate) fn failing_run(&self) -> Option<&Arc<FailingRun>> {
         let verdicts = self.current_verdicts()?;
         let finding = verdicts.report.finding()?;
 

@@ -5,7 +5,7 @@ use crate::diagram::Diagram;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::Symbol;
-use crate::diagram::trail::End;
+use crate::diagram::trail::MessageEnd;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
 use crate::lesson::runner::LessonPosition;
@@ -91,17 +91,17 @@ impl LessonScreen {
 
     fn drawn_marks(&self) -> Vec<Symbol> {
         let mut marks = Vec::new();
-        if !self.runner.has_cluster() || !self.diagram.spreads.is_empty() {
+        if !self.runner.has_cluster() || !self.diagram.distributions.is_empty() {
             return marks;
         }
 
         let twin = self.twin_diagram.as_ref().map(|diagram| (diagram, &self.twin_overview));
         for (diagram, overview) in [(&self.diagram, &self.overview)].into_iter().chain(twin) {
             for arrow in overview.trail.iter().flat_map(|row| &row.arrows) {
-                if arrow.end == End::Lost {
+                if arrow.end == MessageEnd::Lost {
                     marks.push(Symbol::Dropped);
                 }
-                if arrow.end == End::Refused || arrow.message.class().is_rejection {
+                if arrow.end == MessageEnd::Refused || arrow.message.class().is_rejection {
                     marks.push(Symbol::Refused);
                 }
                 if arrow.is_sent_earlier {

@@ -6,7 +6,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::runner::TextRows;
 
 use crate::lesson::sheet::pages::{paginate, total_rows};
-use crate::lesson::sheet::{SheetItem, SheetRow, Tone};
+use crate::lesson::sheet::{SheetItem, SheetRow, TextRole};
 
 /// The rows of the screen that an explanation leaves: those of the title, a notice and the keys.
 const ROWS_AROUND_EXPLANATION: u16 = 3;
@@ -14,11 +14,11 @@ const ROWS_AROUND_EXPLANATION: u16 = 3;
 impl LessonScreen {
     /// The rows of each page of the text. There are none on a touch screen, which shows the text elsewhere.
     pub fn text_pages(&self) -> Vec<Vec<SheetRow>> {
-        let Some(cached) = self.cached_layout.as_ref().filter(|cached| cached.layout.words.rows > 0) else {
+        let Some(cached) = self.cached_layout.as_ref().filter(|cached| cached.layout.text.rows > 0) else {
             return Vec::new();
         };
         let (_, (_, screen_rows), language) = cached.key;
-        let area = cached.layout.words;
+        let area = cached.layout.text;
         let columns = usize::from(area.columns);
 
         // An explanation on request may cover the picture. It has empty rows only if it need not.
@@ -52,7 +52,7 @@ impl LessonScreen {
             return self.items(catalog);
         }
 
-        let mut items = vec![SheetItem::new(Tone::Tell, caption)];
+        let mut items = vec![SheetItem::new(TextRole::Explanation, caption)];
         if self.playback.is_none() && self.runner.ends_with_verdict() {
             items.extend(self.items(catalog));
         }
@@ -61,7 +61,7 @@ impl LessonScreen {
 
     /// Measures the text at this width.
     pub(super) fn text_rows(&self, columns: usize) -> TextRows {
-        let caption = SheetItem::new(Tone::Tell, self.runner.caption());
+        let caption = SheetItem::new(TextRole::Explanation, self.runner.caption());
         if self.runner.ends_with_verdict() {
             return self.rows_with_verdict(caption, columns);
         }
@@ -71,7 +71,7 @@ impl LessonScreen {
 
         let mut items = self.own_items();
         // A page leaves these options out if it is short of room.
-        items.retain(|item| item.tone != Tone::Past);
+        items.retain(|item| item.role != TextRole::OtherOption);
         let mut rows = self.runner.text_rows(&items, columns);
 
         let shortest = self.with_last_move(items, self.runner.language.catalog()).pop().unwrap_or_default();
@@ -91,14 +91,14 @@ impl LessonScreen {
         let table_rows = self.runner.text_rows(&items, columns).unbroken;
 
         let mut together = vec![caption];
-        together.extend(items.into_iter().filter(|item| item.tone.is_block()));
+        together.extend(items.into_iter().filter(|item| item.role.is_block()));
         let total = total_rows(&together, columns);
         TextRows { total, unbroken: total.max(table_rows), ..TextRows::default() }
     }
 
     /// Whether the learner has made a move in an exercise, or has asked for a hint.
     fn is_under_way(&self, items: &[SheetItem]) -> bool {
-        self.has_acted() || (self.awaits_action() && items.iter().any(|item| item.tone == Tone::Hint))
+        self.has_acted() || (self.awaits_action() && items.iter().any(|item| item.role == TextRole::Hint))
     }
 
     /// Turns to the next page of the text. Returns false if there is none.
@@ -113,13 +113,14 @@ impl LessonScreen {
 
     /// Turns to the page on which the hint begins, if there is one.
     pub(super) fn turn_to_hint(&mut self) {
-        let has_hint = |page: &Vec<SheetRow>| page.iter().any(|row| row.tone == Tone::Hint);
+        let has_hint = |page: &Vec<SheetRow>| page.iter().any(|row| row.role == TextRole::Hint);
         self.scroll = self.text_pages().iter().position(has_hint).unwrap_or(self.scroll);
     }
 
     /// Turns to the page with the selected answer.
     pub(super) fn turn_to_selection(&mut self) {
-        let has_selection = |page: &Vec<SheetRow>| page.iter().any(|row| row.tone == Tone::Open(true));
+        let has_selection =
+            |page: &Vec<SheetRow>| page.iter().any(|row| row.role == TextRole::OpenOption(true));
         self.scroll = self.text_pages().iter().position(has_selection).unwrap_or(self.scroll);
     }
 }
@@ -128,8 +129,9 @@ impl LessonScreen {
 /// paragraph on, and then the explanation of the last move.
 fn shorten(items: &mut [SheetItem], columns: usize, room: usize) {
     while total_rows(items, columns) > room {
-        let is_prose =
-            |item: &&mut SheetItem| matches!(item.tone, Tone::Tell | Tone::Say) && !item.blocks.is_empty();
+        let is_prose = |item: &&mut SheetItem| {
+            matches!(item.role, TextRole::Explanation | TextRole::Important) && !item.blocks.is_empty()
+        };
         let Some(prose) = items.iter_mut().find(is_prose) else { return };
         prose.blocks.pop();
     }

@@ -4,7 +4,7 @@
 
 use super::{WatchedFile, update};
 use crate::i18n::Language;
-use crate::lesson::file::Fault;
+use crate::lesson::file::LessonProblem;
 use crate::lesson::{Lesson, Runner};
 use crate::model::{Diagnostic, UiText};
 use crate::storage::files::{self, stamp};
@@ -38,7 +38,7 @@ pub fn poll(state: &mut State) -> bool {
     let notice = match read(&watched.file) {
         Ok(runner) => show(state, runner, watched),
         Err(fault) => {
-            let problem = state.catalog().format(&fault.trouble.what);
+            let problem = state.catalog().format(&fault.diagnostic.message);
             UiText::plain("keys.fault").with("line", fault.line).with("what", problem)
         }
     };
@@ -47,11 +47,12 @@ pub fn poll(state: &mut State) -> bool {
 }
 
 /// Reads a lesson and prepares it for running, or returns its first mistake.
-fn read(file: &Path) -> Result<Runner, Fault> {
-    let bytes = files::read(&file.to_string_lossy()).map_err(|error| Fault::new(FIRST_LINE, error))?;
-    let lesson = Lesson::read(&bytes).map_err(|faults| match faults.into_iter().next() {
+fn read(file: &Path) -> Result<Runner, LessonProblem> {
+    let bytes =
+        files::read(&file.to_string_lossy()).map_err(|error| LessonProblem::new(FIRST_LINE, error))?;
+    let lesson = Lesson::parse(&bytes).map_err(|faults| match faults.into_iter().next() {
         Some(fault) => fault,
-        None => Fault::new(FIRST_LINE, Diagnostic::plain("lesson.empty")),
+        None => LessonProblem::new(FIRST_LINE, Diagnostic::from_key("lesson.empty")),
     })?;
     Runner::new(Arc::new(lesson), Language::default())
 }

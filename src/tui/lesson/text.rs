@@ -6,7 +6,7 @@ use crate::i18n::MessageCatalog;
 use crate::lesson::markup::Span;
 use crate::lesson::runner::Runner;
 use crate::lesson::sheet::pages::total_rows;
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::session::incidents;
 
 impl LessonScreen {
@@ -43,17 +43,18 @@ impl LessonScreen {
         let Some(explanation) = &self.last_move else { return vec![items] };
 
         // What has happened precedes the hint and the result.
-        let follows = |item: &SheetItem| matches!(item.tone, Tone::Hint | Tone::Keep | Tone::Right);
+        let follows =
+            |item: &SheetItem| matches!(item.role, TextRole::Hint | TextRole::Conclusion | TextRole::Right);
         let (before, after) = items.split_at(items.iter().position(follows).unwrap_or(items.len()));
         let texts = explanation.versions(catalog).into_iter();
-        texts.map(|text| [before, &[SheetItem::plain(Tone::Tell, text)], after].concat()).collect()
+        texts.map(|text| [before, &[SheetItem::plain(TextRole::Explanation, text)], after].concat()).collect()
     }
 
     /// A touch screen has no area for the text, and room for any.
     fn has_room_for(&self, items: &[SheetItem]) -> bool {
         let Some(cached) = &self.cached_layout else { return true };
-        let room = usize::from(cached.layout.words.rows);
-        room == 0 || total_rows(items, cached.layout.words.columns.into()) <= room
+        let room = usize::from(cached.layout.text.rows);
+        room == 0 || total_rows(items, cached.layout.text.columns.into()) <= room
     }
 
     /// The messages in flight, for a screen reader or a picture that has no room for their arrows.
@@ -69,7 +70,7 @@ impl LessonScreen {
             if !message.arrives {
                 text = catalog.fill("exercise.blocked-message", &[("message", text.into())]);
             }
-            let item = SheetItem::plain(Tone::Message(selected == Some(message.id)), text);
+            let item = SheetItem::plain(TextRole::Message(selected == Some(message.id)), text);
             items.push(item.keyed("", Click::Message(message.id)));
         }
         items
@@ -90,12 +91,12 @@ impl LessonScreen {
 /// Adds a note to the question, or else above its options.
 fn add_note_to_question(items: &mut Vec<SheetItem>, note: &str) {
     // Rows are scarce, so the note continues the question's line.
-    let question = items.iter_mut().find(|item| item.tone == Tone::Say);
+    let question = items.iter_mut().find(|item| item.role == TextRole::Important);
     if let Some(paragraph) = question.and_then(|item| item.blocks.last_mut()) {
         let space = if note.is_ascii() { " " } else { "" };
-        paragraph.spans.push(Span { words: format!("{space}{note}"), ..Span::default() });
-    } else if let Some(first_option) = items.iter().position(|item| item.tone.is_block()) {
-        items.insert(first_option, SheetItem::plain(Tone::Tell, note));
+        paragraph.spans.push(Span { text: format!("{space}{note}"), ..Span::default() });
+    } else if let Some(first_option) = items.iter().position(|item| item.role.is_block()) {
+        items.insert(first_option, SheetItem::plain(TextRole::Explanation, note));
     }
 }
 
@@ -112,7 +113,7 @@ pub fn page_items(runner: &Runner) -> Vec<SheetItem> {
         let catalog = runner.language.catalog();
         for source in runner.sources() {
             let text = catalog.fill("learn.sources", &[("reference", String::from(source).into())]);
-            items.push(SheetItem::plain(Tone::Was, text));
+            items.push(SheetItem::plain(TextRole::Earlier, text));
         }
     }
     items

@@ -8,9 +8,9 @@ use super::{CachedLayout, LessonScreen, view};
 use crate::lesson::markup::Block;
 use crate::lesson::runner::TextRows;
 use crate::lesson::runner::{Page, TaskLayout};
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::Event;
-use crate::tui::action::{Action, CodeChoice, UiCommand};
+use crate::tui::action::{CodeChoice, LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::lab::keys::{LabAction, lesson_actions};
@@ -131,11 +131,11 @@ fn middle_button(state: &State, screen: &LessonScreen) -> Item {
 /// The text of the page, or as much of its caption as the animation has reached.
 fn page_items(state: &State, screen: &LessonScreen) -> Vec<SheetItem> {
     let caption = screen.runner.caption();
-    let revealed_chars = screen.playback.as_ref().map(|playback| playback.frame().said);
+    let revealed_chars = screen.playback.as_ref().map(|playback| playback.frame().revealed_chars);
     match revealed_chars {
         // Until the first event, the text of the previous page stays, dimmed.
-        Some(0) => vec![SheetItem::new(Tone::Was, screen.lingering_text().to_vec())],
-        Some(chars) => vec![SheetItem::new(Tone::Tell, first_chars(caption, chars))],
+        Some(0) => vec![SheetItem::new(TextRole::Earlier, screen.lingering_text().to_vec())],
+        Some(chars) => vec![SheetItem::new(TextRole::Explanation, first_chars(caption, chars))],
         None => screen.text_items(state.catalog()),
     }
 }
@@ -143,8 +143,8 @@ fn page_items(state: &State, screen: &LessonScreen) -> Vec<SheetItem> {
 /// Cuts a text off after this many characters.
 fn first_chars(mut blocks: Vec<Block>, mut count: usize) -> Vec<Block> {
     for span in blocks.iter_mut().flat_map(|block| &mut block.spans) {
-        span.words = span.words.chars().take(count).collect();
-        count -= span.words.chars().count();
+        span.text = span.text.chars().take(count).collect();
+        count -= span.text.chars().count();
     }
     blocks
 }
@@ -180,7 +180,7 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
     actions.push(Item::button("select", &button_label("↓", catalog), command_of(state, "↓")));
     actions.push(Item::button("phase", &button_label("→", catalog), command_of(state, "→")));
     if names_key(items, "tab b") {
-        let commands = [UiCommand::Lab, UiCommand::Action(Action::Code(CodeChoice::NextChangeable))];
+        let commands = [UiCommand::Lab, UiCommand::LabCommand(LabCommand::Code(CodeChoice::NextChangeable))];
         actions.push(Item::button("break", &button_label("tab b", catalog), commands));
     }
     actions.push(rewind_button(state));
@@ -206,7 +206,7 @@ fn action_buttons(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> 
         let event = screen.move_for(row.verb).ok();
         let heals = event == Some(Event::Heal(None));
         let label = if heals { catalog.get("keys.mend-all").into() } else { button_label(key, catalog) };
-        buttons.push(Item::button(row.action.name(), &label, event.map(|_| UiCommand::Do(row.verb))));
+        buttons.push(Item::button(row.action.name(), &label, event.map(|_| UiCommand::ApplyVerb(row.verb))));
     }
     buttons
 }
@@ -214,7 +214,7 @@ fn action_buttons(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> 
 /// Whether the text of a page mentions the key with this label.
 fn names_key(items: &[SheetItem], label: &str) -> bool {
     let mut spans = items.iter().flat_map(|item| &item.blocks).flat_map(|block| &block.spans);
-    spans.any(|span| is_key(span) && span.words == label)
+    spans.any(|span| is_key(span) && span.text == label)
 }
 
 fn node_buttons(screen: &LessonScreen) -> Vec<Item> {
@@ -229,7 +229,7 @@ fn node_buttons(screen: &LessonScreen) -> Vec<Item> {
 
 /// Gives the whole picture to the diagram.
 pub fn update_layout(screen: &mut LessonScreen, area: Rect) {
-    let task_index = screen.runner.scene();
+    let task_index = screen.runner.layout_id();
     let key = (task_index, (area.width, area.height), screen.runner.language);
     if screen.cached_layout.as_ref().is_none_or(|cached| cached.key != key || cached.is_outdated) {
         let TaskLayout { page, boards } = screen.runner.diagram_layout(to_area(area), &screen.views());

@@ -2,39 +2,39 @@
 //!
 //! A *case* is one question about what a node should do with a message. There are three games: a *round* of questions
 //! with feedback, a *night shift*, in which the learner answers for one node until a mistake does harm, and *sabotage*,
-//! in which the learner looks for the harmful answer. Each text is a [`SheetItem`], whose [`Tone`] decides its style.
+//! in which the learner looks for the harmful answer. Each text is a [`SheetItem`], whose [`TextRole`] decides its style.
 
 use super::{Mistake, Phase, Practice, PracticeMode};
 use crate::i18n::MessageCatalog;
 use crate::inspect::fields_only;
 use crate::lesson::course::Next;
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::model::{Datum, NodeSet};
 use crate::practice::{Aftermath, Case, Consequence, NightShift, Round, SABOTAGE_CASES, Sabotage};
 use crate::session::describe;
 
 /// The tone of the learner's answer if it is wrong.
-const WRONG_ANSWER: Tone = Tone::Answer(false);
+const WRONG_ANSWER: TextRole = TextRole::Answer(false);
 
 /// A sentence that stands out, such as a question or a result.
 fn emphasized(text: impl Into<String>) -> SheetItem {
-    SheetItem::plain(Tone::Say, text)
+    SheetItem::plain(TextRole::Important, text)
 }
 
 /// Ordinary text.
 fn explanation(text: impl Into<String>) -> SheetItem {
-    SheetItem::plain(Tone::Tell, text)
+    SheetItem::plain(TextRole::Explanation, text)
 }
 
 /// The sentence to remember.
 fn conclusion(text: impl Into<String>) -> SheetItem {
-    SheetItem::plain(Tone::Keep, text)
+    SheetItem::plain(TextRole::Conclusion, text)
 }
 
 /// The fields of the message that a case is about, if it is about one.
 fn message_fields(case: &Case, catalog: &MessageCatalog) -> Option<SheetItem> {
     let receiver = NodeSet::from_iter([case.me()]);
-    let profile = case.session().present().profile();
+    let profile = case.session().cluster().profile();
     Some(explanation(fields_only(&**case.message()?, receiver, profile, catalog)))
 }
 
@@ -66,7 +66,7 @@ impl Practice {
             items.push(explanation(catalog.format(&fact)));
         }
 
-        items.push(emphasized(catalog.format(&case.asks())));
+        items.push(emphasized(catalog.format(&case.question_text())));
         if matches!(self.mode, PracticeMode::Sabotage(_)) {
             items.push(emphasized(catalog.get("saboteur.asks")));
         }
@@ -81,7 +81,7 @@ impl Practice {
     pub fn feedback(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
         let mut items = match &self.phase {
             Phase::Incorrect => {
-                let takeaway = catalog.format(&self.case().remember());
+                let takeaway = catalog.format(&self.case().takeaway());
                 vec![self.verdict(catalog), conclusion(takeaway)]
             }
             // The animation appears when it is ready.
@@ -102,7 +102,7 @@ impl Practice {
         if let Some(card) = self.related_lesson() {
             let title = card.title(catalog.language).to_string();
             let link = catalog.fill("article.lesson", &[("title", title.into())]);
-            items.push(SheetItem::plain(Tone::Open(false), link).keyed("l", Click::Lesson));
+            items.push(SheetItem::plain(TextRole::OpenOption(false), link).keyed("l", Click::Lesson));
         }
         items
     }
@@ -110,7 +110,7 @@ impl Practice {
     /// Says whether the answer was right, and why. The marks beside the answers alone are easy to miss.
     fn verdict(&self, catalog: &MessageCatalog) -> SheetItem {
         let case = self.case();
-        let correct_index = case.right();
+        let correct_index = case.correct_index();
         let key = if self.selected == Some(correct_index) { "round.correct" } else { "round.wrong" };
         explanation(catalog.fill(key, &[("why", case.why(catalog).into())]))
     }
@@ -138,13 +138,13 @@ impl Practice {
 
         // A night shift does not reveal mistakes while it runs.
         let tone = if matches!(self.phase, Phase::Asking | Phase::Simulating(_)) {
-            Tone::Open(is_selected)
+            TextRole::OpenOption(is_selected)
         } else if is_selected {
-            Tone::Answer(is_right)
+            TextRole::Answer(is_right)
         } else if is_right {
-            Tone::Right
+            TextRole::Right
         } else {
-            Tone::Past
+            TextRole::OtherOption
         };
         let click = if self.is_asking() { Click::Option(index) } else { Click::None };
         SheetItem::plain(tone, text).keyed((index + 1).to_string(), click)
@@ -154,7 +154,7 @@ impl Practice {
     fn expected_answer(&self) -> usize {
         match &self.mode {
             PracticeMode::Sabotage(game) => game.harmful(),
-            PracticeMode::Round(_) | PracticeMode::Night(_) => self.case().right(),
+            PracticeMode::Round(_) | PracticeMode::Night(_) => self.case().correct_index(),
         }
     }
 
@@ -195,8 +195,8 @@ fn other_case_question(case: &Case, mistake: &Mistake, catalog: &MessageCatalog)
 
 /// The choice at the end of a game: to continue as this text says, or to stop.
 fn closing_choices(go_on: String, catalog: &MessageCatalog) -> [SheetItem; 2] {
-    let selected = Tone::Open(true);
-    let unselected = Tone::Open(false);
+    let selected = TextRole::OpenOption(true);
+    let unselected = TextRole::OpenOption(false);
     [
         SheetItem::plain(selected, go_on).keyed("space", Click::Next),
         SheetItem::plain(unselected, catalog.get("diagram.enough")).keyed("esc", Click::Leave),
@@ -204,7 +204,7 @@ fn closing_choices(go_on: String, catalog: &MessageCatalog) -> [SheetItem; 2] {
 }
 
 /// An answer that is only shown and cannot be chosen.
-fn fixed_answer(tone: Tone, text: String) -> SheetItem {
+fn fixed_answer(tone: TextRole, text: String) -> SheetItem {
     SheetItem::plain(tone, text).keyed(" ", Click::None)
 }
 
@@ -212,7 +212,7 @@ fn fixed_answer(tone: Tone, text: String) -> SheetItem {
 fn harmless_feedback(aftermath: &Aftermath, catalog: &MessageCatalog) -> SheetItem {
     let mut sentences = Vec::new();
     let run_in_this_case = aftermath.here.example_run();
-    if let Some(outcome) = run_in_this_case.and_then(|run| run.says.last()) {
+    if let Some(outcome) = run_in_this_case.and_then(|run| run.sentences.last()) {
         sentences.push(catalog.format(outcome));
     }
 
@@ -220,7 +220,7 @@ fn harmless_feedback(aftermath: &Aftermath, catalog: &MessageCatalog) -> SheetIt
     if harms_in_other_case {
         sentences.push(catalog.get("round.not-always").into());
     }
-    explanation(describe::sentences(sentences.into_iter()))
+    explanation(describe::join_sentences(sentences.into_iter()))
 }
 
 /// Feedback on the answer in a sabotage game.
@@ -228,7 +228,7 @@ fn sabotage_feedback(game: &Sabotage, selected: usize, catalog: &MessageCatalog)
     if selected == game.harmful() {
         return catalog.get("saboteur.found").into();
     }
-    let consequence = game.comes(selected).map(|aftermath| &aftermath.here);
+    let consequence = game.consequences(selected).map(|aftermath| &aftermath.here);
     let key = match consequence {
         Some(Consequence::Right) => "saboteur.right",
         Some(Consequence::Slower(_)) => "saboteur.slower",
@@ -263,7 +263,8 @@ fn score(round: &Round, catalog: &MessageCatalog) -> Vec<SheetItem> {
 
         let name = catalog.get(&format!("practice.rule.{rule}")).to_string();
         let values = [("rule", Datum::from(name)), ("right", right.into()), ("all", asked.into())];
-        let item = SheetItem::plain(Tone::Aim(right == asked), catalog.fill("round.score", &values));
+        let item =
+            SheetItem::plain(TextRole::Condition(right == asked), catalog.fill("round.score", &values));
         items.push(item.keyed("-", Click::None));
     }
 
@@ -283,12 +284,12 @@ fn night_summary(night: &NightShift, catalog: &MessageCatalog) -> Vec<SheetItem>
     let mut items = vec![emphasized(catalog.fill(key, &values))];
 
     if night.harm().is_some()
-        && let Some((case, wrong_index)) = night.wrong()
+        && let Some((case, wrong_index)) = night.harmful_mistake()
     {
         items.extend([
             explanation(describe_arrival(case, "night.began", catalog)),
             fixed_answer(WRONG_ANSWER, answer_text(case, wrong_index, catalog)),
-            fixed_answer(Tone::Right, answer_text(case, case.correct_index(), catalog)),
+            fixed_answer(TextRole::Right, answer_text(case, case.correct_index(), catalog)),
             explanation(case.why(catalog)),
         ]);
     }
@@ -314,7 +315,7 @@ impl Mistake {
     /// Describes the harm, and after how many steps it occurs.
     pub fn feedback(&self, catalog: &MessageCatalog) -> String {
         let Some(example) = self.example_run() else { return String::new() };
-        let violation = example.says.last();
+        let violation = example.sentences.last();
         let violation_text = violation.map_or_else(String::new, |text| catalog.format(text));
 
         let steps = example.steps();
@@ -327,13 +328,13 @@ impl Mistake {
             vec![catalog.fill(key, &[("steps", steps.into()), ("broke", violation_text.into())])];
 
         // For some guarantees, a sentence says what their violation costs a client.
-        let mut violations = example.session.present().safety().violations.iter();
+        let mut violations = example.session.cluster().safety().violations.iter();
         let described = violations.find(|known| Some(&known.text()) == violation);
         let guarantee = described.map_or("", |violation| violation.guarantee);
         let cost_key = format!("practice.cost.{guarantee}");
         if catalog.has(&cost_key) {
             sentences.push(catalog.get(&cost_key).into());
         }
-        describe::sentences(sentences.into_iter())
+        describe::join_sentences(sentences.into_iter())
     }
 }

@@ -5,7 +5,7 @@
 //! do.
 
 use super::{Practice, view};
-use crate::lesson::sheet::Tone;
+use crate::lesson::sheet::TextRole;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
@@ -63,7 +63,7 @@ fn add_case(panel: &mut Panel, state: &State, practice: &Practice) {
     let catalog = state.catalog();
     let mistake = practice.mistake();
     if let Some(mistake) = mistake {
-        panel.node_colors = text::node_colors(mistake.playback.frame().picture, state.theme);
+        panel.node_colors = text::node_colors(mistake.playback.frame().diagram, state.theme);
     }
 
     let shows_other_case = mistake.is_some_and(|mistake| mistake.other_case().is_some());
@@ -76,7 +76,7 @@ fn add_case(panel: &mut Panel, state: &State, practice: &Practice) {
     }
 
     // The explanation needs the room of the answers that are neither chosen nor right.
-    let items = practice.items(catalog).into_iter().filter(|item| item.tone != Tone::Past);
+    let items = practice.items(catalog).into_iter().filter(|item| item.role != TextRole::OtherOption);
     panel.add(items.filter_map(|item| text::of_sheet(item, catalog)));
 }
 

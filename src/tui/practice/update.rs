@@ -112,11 +112,11 @@ fn next_case(state: &mut State) {
 /// Returns the game with its next case. A night shift brings its own cases.
 async fn draw_case(mut mode: PracticeMode) -> Result<PracticeMode, UiText> {
     let drawn = match &mut mode {
-        PracticeMode::Round(round) => round.draw().await,
+        PracticeMode::Round(round) => round.advance_async().await,
         PracticeMode::Sabotage(game) => game.draw().await,
         PracticeMode::Night(_) => Ok(()),
     };
-    drawn.map(|()| mode).map_err(|error| error.what)
+    drawn.map(|()| mode).map_err(|error| error.message)
 }
 
 /// Asks the case that was drawn, or ends the round if there is none.
@@ -149,7 +149,7 @@ fn seed(mastery: &MasteryByRule, today: u64) -> u64 {
 fn begin(state: &mut State, practice: Result<Practice, Diagnostic>) {
     match practice {
         Ok(practice) => state.screens.open(Screen::Practice(Box::new(practice))),
-        Err(error) => state.notice = Some(error.what),
+        Err(error) => state.notice = Some(error.message),
     }
 }
 
@@ -201,7 +201,7 @@ fn leave(state: &mut State) {
     leave_practice(state);
 
     if let Some(round) = paused.as_ref().and_then(|practice| practice.round()) {
-        let question_number = round.message().clamp(1, CASES);
+        let question_number = round.question_number().clamp(1, CASES);
         state.notice = Some(UiText::plain("round.left").with("task", question_number).with("tasks", CASES));
     }
     state.paused_practice = paused;
@@ -211,7 +211,7 @@ fn leave(state: &mut State) {
 fn answer(state: &mut State, index: usize) {
     let reduced_motion = state.reduced_motion;
     let Some(practice) = state.screens.practice_mut() else { return };
-    let correct_index = practice.case().right();
+    let correct_index = practice.case().correct_index();
     let is_right = index == correct_index;
     // The placement test does not count as practice of a rule.
     let to_record =
@@ -228,11 +228,11 @@ fn answer(state: &mut State, index: usize) {
             // Whichever answer was chosen, the animation shows the harmful one.
             game.answer(index);
             let harmful = game.harmful();
-            let Some(aftermath) = game.comes(harmful).cloned() else { return };
+            let Some(aftermath) = game.consequences(harmful).cloned() else { return };
             consequence_phase(aftermath, game.case(), harmful, reduced_motion)
         }
         PracticeMode::Round(round) => {
-            round.take(is_right);
+            round.record_answer(is_right);
             if is_right { Phase::Correct } else { find_consequence(round, index) }
         }
     };
@@ -247,7 +247,7 @@ fn answer(state: &mut State, index: usize) {
 /// Starts the search for what a wrong answer leads to. Only a question about one node has a run to continue.
 fn find_consequence(round: &Round, index: usize) -> Phase {
     let Some(case) = round.question().case().cloned() else { return Phase::Incorrect };
-    Phase::FindingConsequence(spawn(async move { Arc::new(Aftermath::look(&case, index).await) }))
+    Phase::FindingConsequence(spawn(async move { Arc::new(Aftermath::of_async(&case, index).await) }))
 }
 
 /// Does what `space` does in the current phase.
@@ -347,7 +347,7 @@ fn mark_known_lessons(state: &mut State) {
 fn open_lab(state: &mut State) {
     let Some(mistake) = state.screens.practice().and_then(|practice| practice.mistake()) else { return };
     let Some(example) = mistake.example_run() else { return };
-    let mut session = example.session.past(example.session.history().cursor());
+    let mut session = example.session.copy_until(example.session.history().cursor());
     let answered = answer_moment(&session, example.begin);
     let result = session.run(ScriptCommand::Goto(answered as u64), &mut |_| {});
     debug_assert!(result.is_ok(), "the run has been there");
@@ -365,7 +365,7 @@ fn answer_moment(session: &Session, begin: usize) -> usize {
     let history = session.history();
     for moment in history.path(history.cursor()) {
         let event = history.moment(moment).map(|moment| &moment.event);
-        if moment > begin && !matches!(event, Some(Event::Break(_) | Event::Mend(_))) {
+        if moment > begin && !matches!(event, Some(Event::InjectBug(_) | Event::FixBug(_))) {
             return moment;
         }
     }
@@ -436,8 +436,8 @@ fn consequence_phase(aftermath: Arc<Aftermath>, asked: &Case, index: usize, redu
     let learners_node = shown.me();
     let answer = asked.answer_in(shown, index).unwrap_or_default();
     // The other case may teach a different point.
-    let index_in_shown = asked.place_in(shown, index).unwrap_or(index);
-    let takeaway = shown.remember_after(index_in_shown);
+    let index_in_shown = asked.answer_index_in(shown, index).unwrap_or(index);
+    let takeaway = shown.takeaway_after(index_in_shown);
 
     match Mistake::new(MistakeSource::Answer(aftermath), (learners_node, answer), takeaway, reduced_motion) {
         Some(mistake) => Phase::Consequence(Box::new(mistake)),
@@ -456,9 +456,9 @@ fn resume_night(practice: &mut Practice, night: Box<NightShift>, reduced_motion:
 /// The answer that has ended a night shift, if one has.
 fn fatal_mistake(night: &NightShift, reduced_motion: bool) -> Option<Mistake> {
     let source = MistakeSource::Night(night.harm()?.clone());
-    let (case, index) = night.wrong()?;
+    let (case, index) = night.harmful_mistake()?;
     let answer = case.answers().nth(index).unwrap_or_default();
-    Mistake::new(source, (case.me(), answer), case.remember_after(index), reduced_motion)
+    Mistake::new(source, (case.me(), answer), case.takeaway_after(index), reduced_motion)
 }
 
 /// The time until the next tick is needed.

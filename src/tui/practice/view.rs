@@ -9,7 +9,7 @@ use crate::diagram::board::sizes::BoardSizes;
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, width};
-use crate::lesson::sheet::{Compactness, SheetItem, SheetRow, Tone, lay_out};
+use crate::lesson::sheet::{Compactness, SheetItem, SheetRow, TextRole, lay_out};
 use crate::practice::{Givens, SABOTAGE_CASES};
 use crate::tui::widgets::board::{self, Scene};
 use crate::tui::widgets::paint::{Painter, below, position_text, to_area};
@@ -75,11 +75,13 @@ fn draw_question(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
 
     let mut items = Vec::new();
     if table.is_none() {
-        items.extend(givens.lines(catalog).into_iter().map(|line| SheetItem::plain(Tone::Tell, line)));
+        items.extend(
+            givens.lines(catalog).into_iter().map(|line| SheetItem::plain(TextRole::Explanation, line)),
+        );
     }
     items.extend(question_items(painter, practice, &givens));
 
-    let question_rows = lay_out(&items, columns.into(), Compactness::None, 0).len() as u16;
+    let question_rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows, 0).len() as u16;
     let rounds = givens.round.as_slice();
     let used = table_rows + question_rows;
     let has_tracker = !rounds.is_empty() && used < area.height;
@@ -108,10 +110,10 @@ fn question_items(painter: &Painter<'_>, practice: &Practice, givens: &Givens) -
 
     let legend = givens.legend(painter.theme.glyphs.yes, catalog);
     if !legend.is_empty() {
-        items.push(SheetItem::plain(Tone::Was, legend));
+        items.push(SheetItem::plain(TextRole::Earlier, legend));
     }
     if let Some(message) = practice.case().message_text() {
-        items.push(SheetItem::plain(Tone::Say, catalog.format(&message)));
+        items.push(SheetItem::plain(TextRole::Important, catalog.format(&message)));
     }
     items.extend(practice.question(catalog));
     items
@@ -201,7 +203,7 @@ fn position(practice: &Practice, catalog: &MessageCatalog) -> String {
     let upcoming = usize::from(practice.is_finding_case());
     match &practice.mode {
         PracticeMode::Round(round) => {
-            let number = (round.message() + upcoming).min(round.length());
+            let number = (round.question_number() + upcoming).min(round.length());
             position_text(number, round.length(), catalog)
         }
         PracticeMode::Night(night) => {
@@ -235,12 +237,12 @@ fn fit_text(items: &[SheetItem], columns: u16, rows: u16, reserved_rows: &[u16])
             }
         }
     }
-    lay_out(items, columns.into(), Compactness::None, 0)
+    lay_out(items, columns.into(), Compactness::NoEmptyRows, 0)
 }
 
 /// Draws the lines from the scrolled position on. After a mistake, nodes have the colors of its animation.
 fn draw_text(painter: &mut Painter<'_>, area: Rect, practice: &Practice, lines: &[SheetRow]) {
-    let cards = practice.mistake().map_or(&[][..], |mistake| &mistake.playback.frame().picture.cards);
+    let cards = practice.mistake().map_or(&[][..], |mistake| &mistake.playback.frame().diagram.cards);
 
     let top = practice.scroll.min(lines.len().saturating_sub(1));
     sheet::draw(painter, area, &lines[top..], &|name| hue_of(cards, name));

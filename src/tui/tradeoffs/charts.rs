@@ -13,7 +13,7 @@
 use super::command::Command;
 use super::{SLOT_MS, SLOTS, Tradeoffs};
 use crate::i18n::text_layout::{cut, width};
-use crate::tradeoffs::{DURATION_MS, Kind, Record, Request, seconds};
+use crate::tradeoffs::{DURATION_MS, FinishedRun, Kind, Request, seconds};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::Painter;
@@ -96,7 +96,7 @@ impl<'a> Charts<'a> {
     }
 
     /// The requests in each column, as far as the chart has grown.
-    fn requests(&self, record: &'a Record) -> Vec<Vec<&'a Request>> {
+    fn requests(&self, record: &'a FinishedRun) -> Vec<Vec<&'a Request>> {
         let all = (0..self.columns).map(|column| self.slots(column));
         let grown = all.take_while(|slots| slots.end <= self.screen.grown_slots());
         grown.map(|slots| self.screen.moment(record, slots).requests().collect()).collect()

@@ -194,7 +194,7 @@ impl Tradeoffs {
         for node in self.nodes() {
             let alone = NodeSet::from_iter([node]);
             let (mark, toggled) =
-                if side.contains(node) { ('x', side.without(alone)) } else { (' ', side.or(alone)) };
+                if side.contains(node) { ('x', side.without(alone)) } else { (' ', side.union(alone)) };
             entries.push(Entry::new(
                 format!("[{mark}] {node}"),
                 Command::Menu(MenuKind::Split(toggled), node.index()),
@@ -228,7 +228,9 @@ impl Tradeoffs {
             let value = design.get(setting);
             let current = design.values(setting).iter().position(|offered| *offered == value).unwrap_or(0);
             let note = match setting {
-                Setting::Option(option) if option.spans => catalog.get("tradeoffs.about-timeouts").into(),
+                Setting::Option(option) if option.accepts_range => {
+                    catalog.get("tradeoffs.about-timeouts").into()
+                }
                 Setting::Option(option) => catalog.get(&format!("option.{}", option.name)).into(),
                 Setting::Sites => catalog.get("tradeoffs.about-sites").into(),
                 Setting::Nodes | Setting::ReadMode => value_note(setting, &value, catalog),

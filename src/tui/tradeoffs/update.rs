@@ -113,10 +113,10 @@ fn open_lab_if_ready(state: &mut State) {
 fn open_lesson(state: &mut State) {
     let Some(screen) = state.screens.close_tradeoffs() else { return };
     let opened = crate::lesson::lesson(&screen.question.lesson).and_then(|lesson| {
-        crate::tui::lesson::update::open(state, lesson, None).map_err(|fault| fault.trouble)
+        crate::tui::lesson::update::open(state, lesson, None).map_err(|fault| fault.diagnostic)
     });
     if let Err(error) = opened {
-        state.notice = Some(error.what);
+        state.notice = Some(error.message);
     }
 
     match state.screens.lesson_mut() {

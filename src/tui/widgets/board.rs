@@ -14,13 +14,13 @@ use crate::diagram::areas::Area;
 use crate::diagram::board::focus::Part;
 use crate::diagram::board::layout::{BoardLayout, NetworkStyle};
 use crate::diagram::board::{BoardState, cards};
-use crate::diagram::board::{Look, NOT_ON_CARDS};
+use crate::diagram::board::{NOT_ON_CARDS, StateStyle};
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::width;
 use crate::model::UiText;
 use crate::model::overview::StateColumn;
-use crate::model::overview::{Count, NodeRow, NodeTable, StateCell};
+use crate::model::overview::{NodeRow, NodeTable, QuorumProgress, StateCell};
 use crate::model::text::join;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::node_table::bands;
@@ -63,7 +63,7 @@ impl BoardLayout {
 
     /// The size that all cards have.
     fn card(&self) -> Area {
-        self.seats.first().map(|(_, seat)| *seat).unwrap_or_default()
+        self.card_areas.first().map(|(_, card_area)| *card_area).unwrap_or_default()
     }
 }
 
@@ -104,7 +104,7 @@ pub(crate) fn draw_network(
     scene: &Scene<'_>,
     state: &BoardState,
 ) {
-    if layout.seats.is_empty() {
+    if layout.card_areas.is_empty() {
         return;
     }
 
@@ -125,7 +125,7 @@ pub(crate) fn draw_network(
     let labels = match layout.style {
         NetworkStyle::Ring => {
             map_scene.messages.extend(scene.last_setbacks(state));
-            map::draw(painter, layout.network, &layout.seats, &map_scene)
+            map::draw(painter, layout.network, &layout.card_areas, &map_scene)
         }
         NetworkStyle::Lanes => {
             let lanes = LaneScene {
@@ -174,28 +174,29 @@ fn card_table(
     // A card counts only the votes that the tracker does not.
     let tracked = tracker::most_relevant(&state.rounds, layout.tracker.rows.into());
     for row in &mut rows {
-        if tracked.iter().any(|round| round.node == Some(row.id)) {
-            row.meter = None;
+        if tracked.iter().any(|round| round.owner == Some(row.id)) {
+            row.vote_progress = None;
         }
     }
-    NodeTable { rows, columns: Vec::from_iter(table.timers().cloned()), ..NodeTable::default() }
+    NodeTable { rows, columns: Vec::from_iter(table.timer_column().cloned()), ..NodeTable::default() }
 }
 
 /// The texts of a card, which shows only what the page has introduced.
 fn card_row(layout: &BoardLayout, state: &BoardState, card: &Card, catalog: &MessageCatalog) -> NodeRow {
-    let in_lab = state.table.rows.get(card.id.index()).cloned().unwrap_or_else(|| NodeRow::named(card.id));
+    let in_lab =
+        state.table.rows.get(card.id.index()).cloned().unwrap_or_else(|| NodeRow::name_only(card.id));
     let mut body = Vec::new();
     if layout.has_bodies {
-        body = [in_lab.body.clone(), card_lines(layout, state, card, catalog)].concat();
+        body = [in_lab.card_lines.clone(), card_lines(layout, state, card, catalog)].concat();
     }
     if layout.has_grid || in_lab.activity.is_some() {
-        return NodeRow { body, ..in_lab };
+        return NodeRow { card_lines: body, ..in_lab };
     }
 
     // Only the lab's name for a role has a short form.
     let role = card.role_text(catalog);
-    let is_too_long =
-        state.look != Look::Table && width(&format!("{} {role}", card.id)) > layout.card().columns.into();
+    let is_too_long = state.look != StateStyle::Table
+        && width(&format!("{} {role}", card.id)) > layout.card().columns.into();
     // A card of one row that has no role to show has room for its number.
     let summary = card.main_number().filter(|_| role.is_empty() && layout.card().rows == 1);
     // The tiles of a story take the row of the meter.
@@ -205,13 +206,13 @@ fn card_row(layout: &BoardLayout, state: &BoardState, card: &Card, catalog: &Mes
     NodeRow {
         up: card.up,
         role: if is_too_long { in_lab.role } else { literal(role) },
-        summary: summary.map(|number| literal(number.into())),
-        body,
-        meter: cards::open_tally(card)
+        one_line_summary: summary.map(|number| literal(number.into())),
+        card_lines: body,
+        vote_progress: cards::open_tally(card)
             .filter(|_| !has_tiles)
-            .map(|tally| Count::new(tally.word, tally.yes, tally.needed)),
+            .map(|tally| QuorumProgress::new(tally.label_key, tally.yes, tally.needed)),
         voter_sets: in_lab.voter_sets,
-        ..NodeRow::named(card.id)
+        ..NodeRow::name_only(card.id)
     }
 }
 
@@ -230,11 +231,11 @@ fn card_lines(
         None => cards::lines(card, &state.table, columns, catalog),
     };
     lines.extend(labels);
-    lines.into_iter().map(|line| StateCell::of_text(literal(line)).hue(card.hue)).collect()
+    lines.into_iter().map(|line| StateCell::of_text(literal(line)).with_hue(card.hue)).collect()
 }
 
 fn draw_bands(painter: &mut Painter<'_>, layout: &BoardLayout, state: &BoardState) {
-    let cells = layout.seats.iter().map(|(node, seat)| (*node, to_rect(*seat))).collect();
+    let cells = layout.card_areas.iter().map(|(node, card_area)| (*node, to_rect(*card_area))).collect();
     let places = bands::Places { cells, is_below_cards: true, prefers_blank_rows: false };
     let view = TableView { underlines: !painter.theme.has_backgrounds(), ..TableView::new(&state.table) };
     bands::draw(&view, painter, to_rect(layout.table), &places);
@@ -259,7 +260,7 @@ fn table_with_labels<'a>(
     table.to_mut().columns.push(StateColumn {
         id: "label",
         heading: blank.clone(),
-        about: blank,
+        description: blank,
         priority: 0,
         min_width: 0,
         cells: cells.collect(),
@@ -282,7 +283,7 @@ fn draw_table(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>
         columns.retain(|id| *id != "role");
     }
 
-    let is_like_lab = state.look != Look::Table;
+    let is_like_lab = state.look != StateStyle::Table;
     let whole_view = TableView {
         columns: Some(&columns),
         explains_itself: is_like_lab,

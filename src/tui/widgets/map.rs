@@ -13,7 +13,7 @@ use crate::diagram::areas::Area;
 use crate::diagram::contents::ShownMessage;
 use crate::i18n::text_layout::width;
 use crate::model::NodeId;
-use crate::model::overview::{NodeTable, Rival};
+use crate::model::overview::{NodeTable, RivalStatus};
 use crate::tui::action::UiCommand;
 use lines::{Dot, Lines, Owners};
 use partition::Partition;
@@ -57,7 +57,7 @@ pub struct Flight<'a> {
     pub progress: Option<f32>,
     /// Whether it is known to be lost.
     pub is_lost: bool,
-    pub(crate) rival: Option<Rival>,
+    pub(crate) rival: Option<RivalStatus>,
 }
 
 impl<'a> Flight<'a> {
@@ -95,20 +95,20 @@ struct Map<'a, 'p> {
 pub fn draw(
     painter: &mut Painter<'_>,
     area: Area,
-    seats: &[(NodeId, Area)],
+    card_areas: &[(NodeId, Area)],
     scene: &MapScene<'_>,
 ) -> Vec<MessageLabel> {
     let area = to_rect(area).intersection(painter.buffer.area);
-    let seats: Vec<Seat> =
-        seats.iter().map(|(node, seat)| Seat { node: *node, area: to_rect(*seat) }).collect();
+    let card_areas: Vec<Seat> =
+        card_areas.iter().map(|(node, card_area)| Seat { node: *node, area: to_rect(*card_area) }).collect();
     let mut map = Map {
-        partition: Partition::of(scene.diagram.groups(), &seats),
-        occupied: seats.iter().map(|seat| seat.area).collect(),
+        partition: Partition::of(scene.diagram.groups(), &card_areas),
+        occupied: card_areas.iter().map(|card_area| card_area.area).collect(),
         lines: Lines::new(area),
         painter,
         scene,
         area,
-        seats,
+        seats: card_areas,
     };
 
     let links = map.links_in_use();
@@ -117,10 +117,10 @@ pub fn draw(
     map.draw_partition();
     map.lines.render(map.painter);
 
-    for seat in &map.seats {
-        let letter = map.partition.as_ref().and_then(|partition| partition.letter(seat.node));
-        cards::draw(map.painter, scene, seat.node, seat.area.intersection(area), letter);
-        map.painter.click(seat.area, Some(UiCommand::SelectNode(seat.node)));
+    for card_area in &map.seats {
+        let letter = map.partition.as_ref().and_then(|partition| partition.letter(card_area.node));
+        cards::draw(map.painter, scene, card_area.node, card_area.area.intersection(area), letter);
+        map.painter.click(card_area.area, Some(UiCommand::SelectNode(card_area.node)));
     }
 
     // Where room is short, what is labeled first gets it.
@@ -136,14 +136,14 @@ pub fn draw(
 
 impl Map<'_, '_> {
     fn seat(&self, node: NodeId) -> Option<Rect> {
-        self.seats.iter().find(|seat| seat.node == node).map(|seat| seat.area)
+        self.seats.iter().find(|card_area| card_area.node == node).map(|card_area| card_area.area)
     }
 
     /// The dots between two cards that no card hides, from the first card to the second.
     fn path(&self, from: NodeId, to: NodeId) -> Vec<Dot> {
         let (Some(start), Some(end)) = (self.seat(from), self.seat(to)) else { return Vec::new() };
         let mut dots = lines::between(Dot::middle_of(start), Dot::middle_of(end));
-        dots.retain(|dot| self.seats.iter().all(|seat| !seat.area.contains(dot.cell())));
+        dots.retain(|dot| self.seats.iter().all(|card_area| !card_area.area.contains(dot.cell())));
         dots
     }
 

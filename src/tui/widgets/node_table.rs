@@ -189,7 +189,7 @@ impl<'a> TableView<'a> {
         if rows.len() < nodes.len() {
             draw_scroll_arrows(painter, area, first..first + rows.len(), nodes.len());
         } else if let Some(name) =
-            self.table.grid.name.as_ref().filter(|_| self.explains_itself && columns.is_empty())
+            self.table.grid.node_heading.as_ref().filter(|_| self.explains_itself && columns.is_empty())
         {
             // A long name takes the margin, so that it does not touch the first heading.
             let name = painter.catalog.format(name);
@@ -311,7 +311,7 @@ fn keep_fitting(columns: &mut Vec<PlacedColumn<'_>>, mut free: usize, grid_width
 /// The text of a state cell. A timer has a bar before it.
 fn cell_text(cell: &StateCell, painter: &Painter<'_>) -> String {
     let text = painter.catalog.format(&cell.text);
-    let Some((remaining_ms, total_ms)) = cell.gauge else { return text };
+    let Some((remaining_ms, total_ms)) = cell.timer_progress else { return text };
 
     let full = (remaining_ms * GAUGE_CELLS).div_ceil(total_ms.max(1)).min(GAUGE_CELLS) as usize;
     let (on, off) = painter.theme.glyphs.gauge;
@@ -320,7 +320,7 @@ fn cell_text(cell: &StateCell, painter: &Painter<'_>) -> String {
 
 fn cell_style(cell: &StateCell, row: &NodeRow, theme: Theme) -> Style {
     match cell.tone {
-        Tone::Neutral if !row.up || cell.gauge.is_some() => theme.dim,
+        Tone::Neutral if !row.up || cell.timer_progress.is_some() => theme.dim,
         Tone::Neutral => theme.term_text(cell.hue),
         tone => theme.tone(tone),
     }

@@ -19,13 +19,13 @@ impl Playback {
 
     /// Goes to the end of the animation.
     pub(crate) fn finish(&mut self) {
-        self.time = Duration::from_millis(self.animation.ends());
+        self.time = Duration::from_millis(self.animation.duration_ms());
     }
 
     /// The diagram at the start of the animation, and the one after each of its rounds.
     pub(crate) fn diagrams(&self) -> Vec<&Diagram> {
         let mut diagrams = vec![&self.animation.start];
-        diagrams.extend(self.animation.rounds.iter().map(|round| &round.picture));
+        diagrams.extend(self.animation.rounds.iter().map(|round| &round.diagram));
         diagrams
     }
 
@@ -35,6 +35,6 @@ impl Playback {
     }
 
     pub fn is_over(&self) -> bool {
-        self.time.as_millis() as u64 >= self.animation.ends()
+        self.time.as_millis() as u64 >= self.animation.duration_ms()
     }
 }

@@ -1,6 +1,6 @@
 //! Draws the text of a page of a lesson or of practice, which [`crate::lesson::sheet`] has laid out in rows.
 //!
-//! Each row has a [`Tone`], which says what kind of text it is and decides its style:
+//! Each row has a [`TextRole`], which says what kind of text it is and decides its style:
 //!
 //! | Tone                | Text                                                       |
 //! |---------------------|------------------------------------------------------------|
@@ -17,7 +17,7 @@
 
 use super::paint::Painter;
 use crate::lesson::markup::Style as TextStyle;
-use crate::lesson::sheet::{Click, SheetRow, Tone};
+use crate::lesson::sheet::{Click, SheetRow, TextRole};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
@@ -66,7 +66,7 @@ fn node_name_at(text: &str, index: usize) -> Option<&str> {
 /// Draws the rows that fit, and records what a click on each does.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: Hue<'_>) {
     let theme = painter.theme;
-    let insets = rows.iter().filter(|row| row.tone.is_block()).map(|row| row.inset);
+    let insets = rows.iter().filter(|row| row.role.is_block()).map(|row| row.inset);
     let key_width = insets.max().unwrap_or(0) as u16;
 
     for (row, line) in rows.iter().zip(area.rows()) {
@@ -74,10 +74,10 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: Hue<'
             continue;
         }
 
-        if has_background(row.tone) {
-            let is_message = matches!(row.tone, Tone::Message(_));
+        if has_background(row.role) {
+            let is_message = matches!(row.role, TextRole::Message(_));
             let width = if is_message { line.width.min(MAX_MESSAGE_WIDTH) } else { line.width };
-            painter.clear(Rect { width, ..line }, row_style(row.tone, theme));
+            painter.clear(Rect { width, ..line }, row_style(row.role, theme));
         }
         draw_marker(painter, line, key_width, row);
         draw_spans(painter, line, row, hue);
@@ -85,19 +85,23 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: Hue<'
     }
 }
 
-fn has_background(tone: Tone) -> bool {
-    matches!(tone, Tone::Open(_) | Tone::Answer(_) | Tone::Right | Tone::Message(true))
+fn has_background(tone: TextRole) -> bool {
+    matches!(tone, TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::Message(true))
 }
 
-fn row_style(tone: Tone, theme: Theme) -> Style {
+fn row_style(tone: TextRole, theme: Theme) -> Style {
     match tone {
-        Tone::Say | Tone::NewRule => theme.strong,
-        Tone::Keep | Tone::Tell | Tone::Hint | Tone::Aim(_) | Tone::BrokenAim => theme.text,
-        Tone::Was | Tone::Past | Tone::Message(false) => theme.dim,
-        Tone::Open(false) => theme.on(theme.colors.card),
-        Tone::Answer(false) => theme.on(theme.colors.lost),
-        Tone::Answer(true) | Tone::Right => theme.background.patch(theme.success()),
-        Tone::Open(true) | Tone::Message(true) => theme.highlight,
+        TextRole::Important | TextRole::NewRule => theme.strong,
+        TextRole::Conclusion
+        | TextRole::Explanation
+        | TextRole::Hint
+        | TextRole::Condition(_)
+        | TextRole::BrokenCondition => theme.text,
+        TextRole::Earlier | TextRole::OtherOption | TextRole::Message(false) => theme.dim,
+        TextRole::OpenOption(false) => theme.on(theme.colors.card),
+        TextRole::Answer(false) => theme.on(theme.colors.lost),
+        TextRole::Answer(true) | TextRole::Right => theme.background.patch(theme.success()),
+        TextRole::OpenOption(true) | TextRole::Message(true) => theme.highlight,
     }
 }
 
@@ -116,8 +120,8 @@ fn command_of(row: &SheetRow) -> Option<UiCommand> {
 /// Draws the text of a row with its markup.
 fn draw_spans(painter: &mut Painter<'_>, line: Rect, row: &SheetRow, hue: Hue<'_>) {
     let theme = painter.theme;
-    let base = row_style(row.tone, theme);
-    let colors_names = !has_background(row.tone) && row.tone != Tone::Was;
+    let base = row_style(row.role, theme);
+    let colors_names = !has_background(row.role) && row.role != TextRole::Earlier;
 
     let mut x = line.x + row.inset as u16;
     for (text, markup) in &row.spans {
@@ -141,29 +145,31 @@ fn draw_spans(painter: &mut Painter<'_>, line: Rect, row: &SheetRow, hue: Hue<'_
 fn draw_marker(painter: &mut Painter<'_>, line: Rect, key_width: u16, row: &SheetRow) {
     let theme = painter.theme;
     let glyphs = theme.glyphs;
-    let base = row_style(row.tone, theme);
+    let base = row_style(row.role, theme);
     let edge = (line.x, line.y);
     let inset = (line.x + 1, line.y);
 
     // Only the first row of an item has its key, and most marks replace that key.
     let has_key = !row.key.is_empty();
-    match row.tone {
-        Tone::Open(false) => {
+    match row.role {
+        TextRole::OpenOption(false) => {
             draw_option_key(painter, Rect { width: key_width.saturating_sub(1), ..line }, &row.key)
         }
-        Tone::Open(true) | Tone::Past | Tone::Message(true) => painter.put(line, inset, &row.key, base),
-        Tone::Hint => painter.put(line, edge, &row.key, theme.strong),
+        TextRole::OpenOption(true) | TextRole::OtherOption | TextRole::Message(true) => {
+            painter.put(line, inset, &row.key, base)
+        }
+        TextRole::Hint => painter.put(line, edge, &row.key, theme.strong),
         // Without an inset, the bar stands in the margin.
-        Tone::Keep if row.inset == 0 => {
+        TextRole::Conclusion if row.inset == 0 => {
             painter.write((line.x.saturating_sub(2), line.y), glyphs.commit_bar, 1, theme.dim)
         }
-        Tone::Keep => painter.put(line, edge, glyphs.commit_bar, theme.dim),
-        Tone::Answer(false) if has_key => painter.put(line, inset, glyphs.no, base),
-        Tone::Answer(true) | Tone::Right if has_key => painter.put(line, inset, glyphs.yes, base),
-        Tone::Aim(true) if has_key => painter.put(line, edge, glyphs.yes, theme.good().bold()),
-        Tone::NewRule if has_key => painter.put(line, edge, glyphs.star, theme.key),
-        Tone::Aim(false) if has_key => painter.put(line, edge, glyphs.follower, theme.strong),
-        Tone::BrokenAim if has_key => painter.put(line, edge, glyphs.no, theme.bad),
+        TextRole::Conclusion => painter.put(line, edge, glyphs.commit_bar, theme.dim),
+        TextRole::Answer(false) if has_key => painter.put(line, inset, glyphs.no, base),
+        TextRole::Answer(true) | TextRole::Right if has_key => painter.put(line, inset, glyphs.yes, base),
+        TextRole::Condition(true) if has_key => painter.put(line, edge, glyphs.yes, theme.good().bold()),
+        TextRole::NewRule if has_key => painter.put(line, edge, glyphs.star, theme.key),
+        TextRole::Condition(false) if has_key => painter.put(line, edge, glyphs.follower, theme.strong),
+        TextRole::BrokenCondition if has_key => painter.put(line, edge, glyphs.no, theme.bad),
         _ => return,
     };
 }

@@ -141,7 +141,7 @@ impl Panel {
 
 impl Item {
     pub fn text(look: Look, text: impl Into<String>) -> Item {
-        let spans = vec![Span { words: text.into(), ..Span::default() }];
+        let spans = vec![Span { text: text.into(), ..Span::default() }];
         Item { look, blocks: vec![Block { spans, ..Block::default() }], ..Item::default() }
     }
 

@@ -11,7 +11,9 @@ use super::paint::{Painter, Wording, widest};
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::pad;
 use crate::model::UiText;
-use crate::model::overview::{Round, RoundKind, RoundState, SlotGroup, Slots, SlotsState, Wanted};
+use crate::model::overview::{
+    AwaitedReply, ReplyBoxGroup, ReplyBoxes, ReplyBoxesState, RoundKind, RoundState, TrackedRound,
+};
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -64,7 +66,7 @@ enum Ending {
 const ENDINGS: [Ending; 3] = [Ending::MarkAndReply, Ending::Mark, Ending::LastPhase];
 
 /// Draws the rounds of the lab. Candidates and rivals have short titles, because their cards say the rest.
-pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round]) {
+pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&TrackedRound]) {
     let least = if area.width < LONG_WORD_COLUMNS { Squeeze::ShortWords } else { Squeeze::Nothing };
     let titles = match rounds {
         [only] if only.kind != RoundKind::Election => Wording::Full,
@@ -74,13 +76,13 @@ pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round]) {
 }
 
 /// Draws the most relevant rounds, one on each row of the area.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[Round]) {
+pub fn draw(painter: &mut Painter<'_>, area: Rect, rounds: &[TrackedRound]) {
     draw_rows(painter, area, &most_relevant(rounds, area.height.into()), Squeeze::Nothing, Wording::Full);
 }
 
 /// The rounds that get one of `room` rows.
-pub(super) fn most_relevant(rounds: &[Round], room: usize) -> Vec<&Round> {
-    let mut rounds: Vec<&Round> = rounds.iter().collect();
+pub(super) fn most_relevant(rounds: &[TrackedRound], room: usize) -> Vec<&TrackedRound> {
+    let mut rounds: Vec<&TrackedRound> = rounds.iter().collect();
     while rounds.len() > room
         && let Some(index) = superseded_round(&rounds)
     {
@@ -90,13 +92,20 @@ pub(super) fn most_relevant(rounds: &[Round], room: usize) -> Vec<&Round> {
 }
 
 /// The first stuck round that would push a running round or a decision off the screen, unless it is the newest.
-fn superseded_round(rounds: &[&Round]) -> Option<usize> {
-    let matters = |round: &&Round| round.state == RoundState::Running || round.kind == RoundKind::Decision;
+fn superseded_round(rounds: &[&TrackedRound]) -> Option<usize> {
+    let matters =
+        |round: &&TrackedRound| round.state == RoundState::Running || round.kind == RoundKind::Decision;
     let first = rounds.iter().position(matters)?;
     (first + 1..rounds.len() - 1).find(|index| matches!(rounds[*index].state, RoundState::Stuck(_)))
 }
 
-fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Squeeze, titles: Wording) {
+fn draw_rows(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    rounds: &[&TrackedRound],
+    least: Squeeze,
+    titles: Wording,
+) {
     let Painter { theme, catalog, .. } = *painter;
     let columns = usize::from(area.width);
 
@@ -124,33 +133,35 @@ fn draw_rows(painter: &mut Painter<'_>, area: Rect, rounds: &[&Round], least: Sq
 }
 
 /// What the empty slots mean. One reply may fill a slot in each of two groups, so those get no number.
-fn remainder(slots: &Slots, round: &Round) -> Option<UiText> {
-    let (key, group) = match (slots.state, &slots.groups[..]) {
-        (SlotsState::Beaten, _) if round.is_split_vote => return Some("tracker.split-vote".into()),
-        (SlotsState::Beaten, _) => return Some(beaten_key(slots.wanted).into()),
-        (SlotsState::Waiting, _) if round.is_preempted => return Some("observed.preempted".into()),
-        (SlotsState::Waiting, [group]) => (awaited_key(slots.wanted), group),
-        (SlotsState::RuleChanged | SlotsState::Passed, [group]) => ("tracker.missing-with-bug", group),
+fn remainder(boxes: &ReplyBoxes, round: &TrackedRound) -> Option<UiText> {
+    let (key, group) = match (boxes.state, &boxes.groups[..]) {
+        (ReplyBoxesState::Unfillable, _) if round.is_split_vote => return Some("tracker.split-vote".into()),
+        (ReplyBoxesState::Unfillable, _) => return Some(beaten_key(boxes.awaited).into()),
+        (ReplyBoxesState::Waiting, _) if round.is_preempted => return Some("observed.preempted".into()),
+        (ReplyBoxesState::Waiting, [group]) => (awaited_key(boxes.awaited), group),
+        (ReplyBoxesState::RuleChangedByBug | ReplyBoxesState::PhaseEnded, [group]) => {
+            ("tracker.missing-with-bug", group)
+        }
         _ => return None,
     };
-    (group.missing() > 0).then(|| UiText::plain(key).with("missing", group.missing()))
+    (group.empty_count() > 0).then(|| UiText::plain(key).with("missing", group.empty_count()))
 }
 
-fn beaten_key(wanted: Wanted) -> &'static str {
+fn beaten_key(wanted: AwaitedReply) -> &'static str {
     match wanted {
-        Wanted::PreVotes | Wanted::Votes => "tracker.beaten",
-        Wanted::YesVotes => "tracker.cannot-commit",
+        AwaitedReply::PreVotes | AwaitedReply::Votes => "tracker.beaten",
+        AwaitedReply::YesVotes => "tracker.cannot-commit",
         _ => "tracker.outvoted",
     }
 }
 
-fn awaited_key(wanted: Wanted) -> &'static str {
+fn awaited_key(wanted: AwaitedReply) -> &'static str {
     match wanted {
-        Wanted::PreVotes => "tracker.awaits-pre-votes",
-        Wanted::Votes | Wanted::YesVotes => "tracker.awaits-votes",
-        Wanted::Promises => "tracker.awaits-promises",
-        Wanted::Acceptances => "tracker.awaits-acceptances",
-        Wanted::Copies | Wanted::Confirmations | Wanted::Acks => "tracker.awaits-acks",
+        AwaitedReply::PreVotes => "tracker.awaits-pre-votes",
+        AwaitedReply::Votes | AwaitedReply::YesVotes => "tracker.awaits-votes",
+        AwaitedReply::Promises => "tracker.awaits-promises",
+        AwaitedReply::Acceptances => "tracker.awaits-acceptances",
+        AwaitedReply::Copies | AwaitedReply::ReadConfirmations | AwaitedReply::Acks => "tracker.awaits-acks",
     }
 }
 
@@ -166,17 +177,17 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     /// One line for each round, with the titles aligned in a column.
-    fn lines(&self, rounds: &[&Round], columns: usize) -> Vec<Line<'static>> {
+    fn lines(&self, rounds: &[&TrackedRound], columns: usize) -> Vec<Line<'static>> {
         let theme = self.theme;
         let titles = self.titles(rounds);
         let title_width = widest(&titles).min(columns / 2);
 
         let mut lines = Vec::new();
         for (round, title) in rounds.iter().zip(&titles) {
-            let style = if round.state == RoundState::Waiting {
+            let style = if round.state == RoundState::NotStarted {
                 theme.dim
             } else {
-                theme.candidate_text(round.hue, round.rival).bold()
+                theme.candidate_text(round.hue, round.rival_status).bold()
             };
             let mut spans = vec![Span::styled(pad(title, title_width, theme.glyphs.more) + "  ", style)];
             spans.extend(self.phases(&self.as_drawn(round)));
@@ -186,7 +197,7 @@ impl Writer<'_> {
     }
 
     /// Titles are shortened only if they still tell the rounds apart.
-    fn titles(&self, rounds: &[&Round]) -> Vec<String> {
+    fn titles(&self, rounds: &[&TrackedRound]) -> Vec<String> {
         let worded = |wording: Wording| -> Vec<String> {
             rounds.iter().map(|round| wording.format(&round.title, self.catalog)).collect()
         };
@@ -199,11 +210,11 @@ impl Writer<'_> {
 
     /// Joins the last phases of an entry, which take one step. A phase “Commit” would still be ahead of an entry that a
     /// majority has already committed.
-    fn as_drawn<'r>(&self, round: &'r Round) -> Cow<'r, Round> {
+    fn as_drawn<'r>(&self, round: &'r TrackedRound) -> Cow<'r, TrackedRound> {
         let keeps_last_phase = self.ending == Ending::LastPhase
             && round.state == RoundState::Done
             && self.squeeze >= Squeeze::NoEarlierPhases;
-        if keeps_last_phase || !matches!(round.kind, RoundKind::Entry(_)) {
+        if keeps_last_phase || !matches!(round.kind, RoundKind::ReplicateEntry(_)) {
             return Cow::Borrowed(round);
         }
 
@@ -213,7 +224,7 @@ impl Writer<'_> {
         let mut drawn = round.clone();
         drawn.phases.truncate(COMMIT_PHASE);
         drawn.phases.push(last_phase.into());
-        drawn.current = round.current.min(COMMIT_PHASE);
+        drawn.current_phase = round.current_phase.min(COMMIT_PHASE);
         Cow::Owned(drawn)
     }
 
@@ -222,23 +233,23 @@ impl Writer<'_> {
     }
 
     /// The phases of a round with separators between them. A round that is stuck ends with the reason.
-    fn phases(&self, round: &Round) -> Vec<Span<'static>> {
+    fn phases(&self, round: &TrackedRound) -> Vec<Span<'static>> {
         let theme = self.theme;
-        let current = round.current;
+        let current = round.current_phase;
         let is_stuck = matches!(round.state, RoundState::Stuck(_));
 
         let mut parts = Vec::new();
         for index in round.first_phase..round.phases.len() {
-            let slots = round.slots.as_ref().filter(|slots| slots.phase == index);
+            let boxes = round.reply_boxes.as_ref().filter(|boxes| boxes.phase == index);
             let is_shown = match index.cmp(&current) {
                 Ordering::Less if index == 0 => self.squeeze < Squeeze::NoFirstPhase,
                 Ordering::Less => self.squeeze < Squeeze::NoEarlierPhases,
                 Ordering::Equal => !is_stuck || self.squeeze < Squeeze::NoLaterPhases,
                 Ordering::Greater => !is_stuck && self.squeeze < Squeeze::NoLaterPhases,
             };
-            if is_shown || slots.is_some() {
+            if is_shown || boxes.is_some() {
                 let mut spans = vec![self.phase(round, index)];
-                spans.extend(slots.into_iter().flat_map(|slots| self.slots(slots, round)));
+                spans.extend(boxes.into_iter().flat_map(|boxes| self.slots(boxes, round)));
                 parts.push(spans);
             }
         }
@@ -255,10 +266,10 @@ impl Writer<'_> {
     }
 
     /// The phase with this index, in a style that says whether it is over, current or yet to come.
-    fn phase(&self, round: &Round, index: usize) -> Span<'static> {
+    fn phase(&self, round: &TrackedRound, index: usize) -> Span<'static> {
         let theme = self.theme;
         let name = self.format(&round.phases[index]);
-        let current = round.current;
+        let current = round.current_phase;
 
         match round.state {
             RoundState::Running if index == current => {
@@ -273,56 +284,63 @@ impl Writer<'_> {
         }
     }
 
-    fn slots(&self, slots: &Slots, round: &Round) -> Vec<Span<'static>> {
+    fn slots(&self, boxes: &ReplyBoxes, round: &TrackedRound) -> Vec<Span<'static>> {
         let theme = self.theme;
         let mut spans = Vec::new();
-        for (group, name) in slots.groups.iter().zip(GROUP_NAMES) {
-            if slots.groups.len() > 1 {
+        for (group, name) in boxes.groups.iter().zip(GROUP_NAMES) {
+            if boxes.groups.len() > 1 {
                 spans.push(Span::styled(format!(" {}", self.catalog.get(name)), theme.text));
             }
             spans.extend(self.group(group, round));
         }
 
-        if let Some(text) = remainder(slots, round).filter(|_| self.squeeze < Squeeze::NoRemainder) {
-            let style = if slots.state == SlotsState::Waiting { theme.text } else { theme.warn };
+        if let Some(text) = remainder(boxes, round).filter(|_| self.squeeze < Squeeze::NoRemainder) {
+            let style = if boxes.state == ReplyBoxesState::Waiting { theme.text } else { theme.warn };
             spans.push(Span::styled(format!(" {}", self.format(&text)), style));
         }
         spans
     }
 
-    fn group(&self, group: &SlotGroup, round: &Round) -> Vec<Span<'static>> {
+    fn group(&self, group: &ReplyBoxGroup, round: &TrackedRound) -> Vec<Span<'static>> {
         let theme = self.theme;
         if self.squeeze >= Squeeze::NoNames {
             let (full, empty) = theme.glyphs.segments;
-            let squares = format!(" {}{}", full.repeat(group.filled.len()), empty.repeat(group.missing()));
-            return vec![Span::styled(squares, theme.candidate_text(round.hue, round.rival))];
+            let squares = format!(
+                " {}{}",
+                full.repeat(group.voters_in_reply_order.len()),
+                empty.repeat(group.empty_count())
+            );
+            return vec![Span::styled(squares, theme.candidate_text(round.hue, round.rival_status))];
         }
 
         let mut spans = Vec::new();
-        for voter in &group.filled {
+        for voter in &group.voters_in_reply_order {
             spans.extend([
                 Span::raw(" "),
-                Span::styled(format!(" {voter} "), theme.candidate_tile(round.hue, round.rival).bold()),
+                Span::styled(
+                    format!(" {voter} "),
+                    theme.candidate_tile(round.hue, round.rival_status).bold(),
+                ),
             ]);
         }
-        spans.push(Span::styled(" [  ]".repeat(group.missing()), theme.dim));
+        spans.push(Span::styled(" [  ]".repeat(group.empty_count()), theme.dim));
         spans
     }
 }
 
 /// The two newest rounds as plain text, if they have begun, each with only its current phase.
-pub fn describe(rounds: &[Round], catalog: &MessageCatalog) -> Vec<String> {
+pub fn describe(rounds: &[TrackedRound], catalog: &MessageCatalog) -> Vec<String> {
     let newest = &rounds[rounds.len().saturating_sub(2)..];
     newest.iter().filter_map(|round| describe_round(round, catalog)).collect()
 }
 
 /// A round as plain text, with its count in place of the slots; `None` if it has not begun.
-pub fn describe_round(round: &Round, catalog: &MessageCatalog) -> Option<String> {
-    round.node?;
-    let phase = catalog.format(round.phases.get(round.current)?);
+pub fn describe_round(round: &TrackedRound, catalog: &MessageCatalog) -> Option<String> {
+    round.owner?;
+    let phase = catalog.format(round.phases.get(round.current_phase)?);
 
-    let state = match (&round.state, &round.count) {
-        (RoundState::Waiting, _) => return None,
+    let state = match (&round.state, &round.quorum_progress) {
+        (RoundState::NotStarted, _) => return None,
         (RoundState::Stuck(why), _) => catalog.format(why),
         (_, Some(count)) => format!("{phase} ({})", catalog.format(&count.text())),
         (_, None) => phase,

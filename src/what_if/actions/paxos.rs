@@ -13,9 +13,9 @@ pub fn describe_step(before: &NodeFacts, after: &NodeFacts, step: &Step, actions
     describe_acceptor(before, after, actions);
 
     // Promises after phase 1 no longer matter, so a correct proposer may count them or not.
-    let was_in_phase_1 = before.activity() == Activity::Asks;
+    let was_in_phase_1 = before.activity() == Activity::Campaigning;
     if was_in_phase_1 {
-        describe_phase_1(before.of(), after.of(), actions);
+        describe_phase_1(before.state_as(), after.state_as(), actions);
     }
     describe_learner(before, after, actions);
 
@@ -41,8 +41,8 @@ fn describe_acceptor(before: &NodeFacts, after: &NodeFacts, actions: &mut Action
         actions.add_detail(UiText::plain("what-if.sets-promise").with("ballot", promised));
     }
 
-    let accepted = after.of::<Paxos>().accepted();
-    if accepted != before.of::<Paxos>().accepted() {
+    let accepted = after.state_as::<Paxos>().accepted();
+    if accepted != before.state_as::<Paxos>().accepted() {
         let text = match accepted {
             Some(proposal) => about_proposal("what-if.accepts", proposal),
             None => UiText::plain("what-if.clears-accepted"),
@@ -53,8 +53,8 @@ fn describe_acceptor(before: &NodeFacts, after: &NodeFacts, actions: &mut Action
 
 /// Adds the promises that a proposer has counted, and a new highest report among them.
 fn describe_phase_1(before: &Paxos, after: &Paxos, actions: &mut Actions) {
-    if after.reported() != before.reported()
-        && let Some(proposal) = after.reported()
+    if after.highest_reported() != before.highest_reported()
+        && let Some(proposal) = after.highest_reported()
     {
         actions.add_detail(about_proposal("what-if.notes-report", proposal));
     }
@@ -70,8 +70,8 @@ fn describe_phase_1(before: &Paxos, after: &Paxos, actions: &mut Actions) {
 fn describe_learner(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions) {
     let decided = after.field(fields::DECIDED.name).unwrap_or(Datum::Nothing);
     if decided == Datum::Nothing {
-        let already_counted = before.of::<Paxos>().acceptances();
-        for acceptor in after.of::<Paxos>().acceptances().iter() {
+        let already_counted = before.state_as::<Paxos>().acceptances();
+        for acceptor in after.state_as::<Paxos>().acceptances().iter() {
             if !already_counted.contains(acceptor) {
                 actions.add_main(UiText::plain("what-if.counts-acceptance").with("node", acceptor));
             }
@@ -82,7 +82,7 @@ fn describe_learner(before: &NodeFacts, after: &NodeFacts, actions: &mut Actions
 }
 
 fn describe_message(message: &dyn AnyEnvelope, step: &Step, actions: &mut Actions) {
-    match message.kind().trace {
+    match message.kind().trace_name {
         "prepare" => {
             let text = about_message("what-if.prepares", message);
             actions.add_main(text.with("nodes", receivers(step, message)));
@@ -116,8 +116,8 @@ pub fn describe_crash(before: &NodeFacts, after: &NodeFacts, actions: &mut Actio
         );
     }
 
-    let accepted = before.of::<Paxos>().accepted();
-    if after.of::<Paxos>().accepted() != accepted
+    let accepted = before.state_as::<Paxos>().accepted();
+    if after.state_as::<Paxos>().accepted() != accepted
         && let Some(proposal) = accepted
     {
         actions.add_main(about_proposal("what-if.loses-accepted", proposal));
@@ -128,7 +128,7 @@ pub fn describe_crash(before: &NodeFacts, after: &NodeFacts, actions: &mut Actio
     }
 
     // The unchanged protocol also keeps the decision only in memory.
-    if before.activity() == Activity::Knows {
+    if before.activity() == Activity::Decided {
         actions.add_choice(
             UiText::plain("what-if.loses-decision").with("value", before.field(fields::DECIDED.name)),
         );

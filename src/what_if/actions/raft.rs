@@ -76,7 +76,7 @@ fn describe_vote(before: &Raft, after: &Raft, actions: &mut Actions) {
 }
 
 fn describe_log(before: &Log, after: &Log, actions: &mut Actions) {
-    let last_kept = before.common(after);
+    let last_kept = before.common_prefix_len(after);
     if before.last_index() > last_kept {
         actions.add_main(about_entries("what-if.deletes", before, last_kept));
     }
@@ -103,7 +103,7 @@ fn describe_follower_progress(before: &Raft, after: &Raft, actions: &mut Actions
 }
 
 fn describe_message(message: &dyn AnyEnvelope, step: &Step, actions: &mut Actions) {
-    match message.kind().trace {
+    match message.kind().trace_name {
         "request_vote" => actions.add_choice(sends("RequestVote", step, message)),
         "append_entries" => actions.add_choice(sends("AppendEntries", step, message)),
         // Without extensions, the only other messages are the replies to these two.
@@ -113,7 +113,7 @@ fn describe_message(message: &dyn AnyEnvelope, step: &Step, actions: &mut Action
 
 /// Describes the response to a RequestVote or an AppendEntries.
 fn reply_text(reply: &dyn AnyEnvelope) -> UiText {
-    if reply.kind().trace == "request_vote_response" {
+    if reply.kind().trace_name == "request_vote_response" {
         let is_granted = reply.field("vote_granted") == Some(Datum::Flag(true));
         UiText::plain(if is_granted { "what-if.grants-vote" } else { "what-if.refuses-vote" })
     } else if reply.field("success") == Some(Datum::Flag(true)) {
@@ -135,7 +135,7 @@ pub fn describe_crash(before: &Raft, after: &Raft, actions: &mut Actions) {
         actions.add_main(text.with("term", before.term()));
     }
 
-    let last_kept = before.disk.log.common(&after.disk.log);
+    let last_kept = before.disk.log.common_prefix_len(&after.disk.log);
     if before.last_index() > last_kept {
         actions.add_main(about_entries("what-if.loses-entries", &before.disk.log, last_kept));
     }

@@ -5,7 +5,7 @@
 
 use super::{Actions, Weight, receivers, sends};
 use crate::model::{AnyEnvelope, UiText};
-use crate::protocol::two_phase_commit::Server;
+use crate::protocol::two_phase_commit::TwoPhaseCommit;
 use crate::sim::Step;
 use std::collections::BTreeMap;
 
@@ -35,12 +35,15 @@ impl Record {
 }
 
 /// A node's records, by the number of their transaction.
-fn records(node: &Server) -> BTreeMap<u64, Record> {
-    node.words().into_iter().map(|(transaction, name)| (transaction, Record::named(name))).collect()
+fn records(node: &TwoPhaseCommit) -> BTreeMap<u64, Record> {
+    node.transaction_states()
+        .into_iter()
+        .map(|(transaction, name)| (transaction, Record::named(name)))
+        .collect()
 }
 
 /// Adds the changes to the node's state, and the messages that it sent.
-pub fn describe_step(before: &Server, after: &Server, step: &Step, actions: &mut Actions) {
+pub fn describe_step(before: &TwoPhaseCommit, after: &TwoPhaseCommit, step: &Step, actions: &mut Actions) {
     describe_records(before, after, actions);
     describe_account(before, after, actions);
     describe_counted_votes(before, after, actions);
@@ -51,7 +54,7 @@ pub fn describe_step(before: &Server, after: &Server, step: &Step, actions: &mut
 }
 
 /// Adds the records of transactions that were written or deleted.
-fn describe_records(before: &Server, after: &Server, actions: &mut Actions) {
+fn describe_records(before: &TwoPhaseCommit, after: &TwoPhaseCommit, actions: &mut Actions) {
     let old_records = records(before);
     let new_records = records(after);
 
@@ -77,19 +80,19 @@ fn describe_records(before: &Server, after: &Server, actions: &mut Actions) {
 }
 
 /// Adds the changes to a participant's balance and lock.
-fn describe_account(before: &Server, after: &Server, actions: &mut Actions) {
+fn describe_account(before: &TwoPhaseCommit, after: &TwoPhaseCommit, actions: &mut Actions) {
     if after.balance() != before.balance() {
         actions.add_main(about_balance("what-if.sets-balance", before, after));
     }
 
-    if after.lock() != before.lock() {
-        let key = if after.lock().is_some() { "what-if.locks" } else { "what-if.unlocks" };
-        actions.add_detail(UiText::plain(key).with("transaction", after.lock()));
+    if after.locking_transaction() != before.locking_transaction() {
+        let key = if after.locking_transaction().is_some() { "what-if.locks" } else { "what-if.unlocks" };
+        actions.add_detail(UiText::plain(key).with("transaction", after.locking_transaction()));
     }
 }
 
 /// Adds the yes votes that the coordinator has counted in this step.
-fn describe_counted_votes(before: &Server, after: &Server, actions: &mut Actions) {
+fn describe_counted_votes(before: &TwoPhaseCommit, after: &TwoPhaseCommit, actions: &mut Actions) {
     for transaction in records(after).into_keys() {
         let already_counted = before.yes_votes(transaction);
         for voter in after.yes_votes(transaction).iter() {
@@ -101,7 +104,7 @@ fn describe_counted_votes(before: &Server, after: &Server, actions: &mut Actions
 }
 
 fn describe_message(message: &dyn AnyEnvelope, step: &Step, actions: &mut Actions) {
-    match message.kind().trace {
+    match message.kind().trace_name {
         "prepare" => actions.add_main(sends("Prepare", step, message)),
         "yes" => actions.add_main(about_message("what-if.votes-yes", step, message)),
         "no" => actions.add_main(about_message("what-if.votes-no", step, message)),
@@ -114,11 +117,11 @@ fn describe_message(message: &dyn AnyEnvelope, step: &Step, actions: &mut Action
 }
 
 /// Adds the state that a crash loses.
-pub fn describe_crash(before: &Server, after: &Server, actions: &mut Actions) {
+pub fn describe_crash(before: &TwoPhaseCommit, after: &TwoPhaseCommit, actions: &mut Actions) {
     let kept_records = records(after);
     for (transaction, record) in records(before) {
         // With presumed abort, the coordinator may change or lose the record of any transaction that has not committed.
-        let is_optional = before.coordinates() && record != Record::Committed;
+        let is_optional = before.is_coordinator() && record != Record::Committed;
         let is_kept = kept_records.get(&transaction).is_some_and(|kept| *kept == record || is_optional);
         if is_kept {
             continue;
@@ -138,7 +141,7 @@ pub fn describe_crash(before: &Server, after: &Server, actions: &mut Actions) {
     }
 }
 
-fn about_balance(key: &'static str, before: &Server, after: &Server) -> UiText {
+fn about_balance(key: &'static str, before: &TwoPhaseCommit, after: &TwoPhaseCommit) -> UiText {
     UiText::plain(key).with("old", before.balance()).with("new", after.balance())
 }
 

@@ -10,7 +10,7 @@
 
 use super::{Episode, RUN_START};
 use crate::model::{Activity, Event, NodeId};
-use crate::protocol::raft::terms;
+use crate::protocol::raft::raft_record;
 use crate::what_if::run::Family;
 use crate::what_if::shape::knowledge;
 use crate::what_if::warnings::nodes_lacking_commits;
@@ -107,7 +107,7 @@ impl Episode<'_> {
     /// Picks a random node, preferring those whose leadership is most likely to violate a guarantee.
     fn choose_candidate(&mut self) -> NodeId {
         let mut candidates = self.run.sim.config().proposers();
-        let behind = nodes_lacking_commits(self.run).among(candidates);
+        let behind = nodes_lacking_commits(self.run).intersection(candidates);
         if !behind.is_empty() && self.rng.chance(LAGGING_CANDIDATE_PERCENT) {
             candidates = behind;
         }
@@ -161,7 +161,7 @@ impl Episode<'_> {
             self.round_trip(request).await;
 
             let node = self.run.node(candidate);
-            let has_stepped_down = node.epoch > old_epoch && node.activity() == Activity::Rests;
+            let has_stepped_down = node.epoch > old_epoch && node.activity() == Activity::Following;
             if has_stepped_down {
                 return Election::Lost;
             }
@@ -173,9 +173,9 @@ impl Episode<'_> {
     async fn start_campaign(&mut self, node: NodeId) {
         // Only a restart makes a leader, or a node that knows the decision, campaign again.
         let activity = self.run.node(node).activity();
-        let is_leader = activity == Activity::Leads && self.run.family != Family::Paxos;
-        let must_restart = is_leader || activity == Activity::Knows;
-        let is_busy = activity != Activity::Rests;
+        let is_leader = activity == Activity::Leading && self.run.family != Family::Paxos;
+        let must_restart = is_leader || activity == Activity::Decided;
+        let is_busy = activity != Activity::Following;
         if must_restart || (is_busy && self.rng.chance(self.faults.crash)) {
             self.run.apply(Event::Crash(node)).await;
         }
@@ -193,9 +193,9 @@ impl Episode<'_> {
     async fn time_out(&mut self, node: NodeId) -> bool {
         let Some(timer) = self.run.timeout_timer(node) else { return false };
         // An injected bug may let the timeout name another node.
-        let choices = self.run.sim.choices(timer);
+        let choices = self.run.sim.timeout_choices(timer);
         let choice = if choices.is_empty() { None } else { Some(self.random_node_of(choices)) };
-        self.run.apply(Event::Fire(node, timer, choice)).await
+        self.run.apply(Event::Timeout(node, timer, choice)).await
     }
 
     /// The order in which a candidate asks its peers. Those that know least often come first, because safety rests on
@@ -292,7 +292,7 @@ impl Episode<'_> {
     fn commit_count(&self) -> u64 {
         let history = self.run.sim.safety();
         match self.run.family {
-            Family::Raft => terms(history).committed.last_index(),
+            Family::Raft => raft_record(history).longest_applied.last_index(),
             _ => history.acknowledged().last_index(),
         }
     }
@@ -316,7 +316,7 @@ impl Episode<'_> {
             self.round_trip(request).await;
 
             // The Decide messages of Paxos stay in flight, because a node that knows the decision proposes no more.
-            if self.run.node(leader).activity() == Activity::Knows {
+            if self.run.node(leader).activity() == Activity::Decided {
                 return;
             }
         }

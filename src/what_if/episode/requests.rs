@@ -50,7 +50,7 @@ impl Episode<'_> {
             }
             RequestKind::Snapshot => {
                 let target = if self.rng.chance(OWN_SNAPSHOT_PERCENT) { node } else { self.random_node() };
-                self.run.apply(Event::Order(target, AdminCommand::Compact)).await;
+                self.run.apply(Event::Admin(target, AdminCommand::Compact)).await;
             }
             RequestKind::ChangeMembers => {
                 let command = self.membership_change(node);
@@ -58,7 +58,7 @@ impl Episode<'_> {
             }
             RequestKind::TransferLeadership => {
                 let successor = self.random_node();
-                self.run.apply(Event::Order(node, AdminCommand::Transfer(successor))).await;
+                self.run.apply(Event::Admin(node, AdminCommand::TransferLeadership(successor))).await;
             }
             RequestKind::Retry => self.send_retry(node).await,
         }
@@ -125,11 +125,12 @@ impl Episode<'_> {
 
     /// A client that has no reply sends its request again.
     async fn send_retry(&mut self, node: NodeId) {
-        let unanswered = self.run.sim.clients().newest().filter(|(_, request)| request.reply().is_none());
+        let unanswered =
+            self.run.sim.clients().newest_first().filter(|(_, request)| request.reply().is_none());
         // Requests are numbered from 1.
         let numbers: Vec<u64> = unanswered.map(|(index, _)| index + 1).collect();
         if let Some(number) = self.rng.pick(&numbers) {
-            self.run.apply(Event::Again(*number, node)).await;
+            self.run.apply(Event::Retry(*number, node)).await;
         }
     }
 

@@ -7,7 +7,7 @@
 use super::{Outcome, Recovery, TIMEOUTS_PER_TURN};
 use crate::model::{Activity, NodeSet};
 use crate::protocol::two_phase_commit::fields;
-use crate::what_if::failure::Obstacle;
+use crate::what_if::failure::StuckReason;
 
 impl Recovery<'_> {
     /// Finishes the open transactions, and then a new one. While a participant is down, an abort finishes it too.
@@ -26,7 +26,7 @@ impl Recovery<'_> {
         // A transaction that never starts leaves nobody in doubt, but it is not complete either.
         let has_participants = self.run.node_ids().len() > 1;
         if has_participants && self.run.messages.len() == messages_before {
-            return Outcome::Stuck(Obstacle::NoDecision);
+            return Outcome::Stuck(StuckReason::NoDecision);
         }
         self.finish_transactions().await;
         if let Some(obstacle) = self.unfinished_transaction() {
@@ -37,7 +37,7 @@ impl Recovery<'_> {
         // no account was locked and none was empty.
         let should_commit = has_participants && self.group == self.run.node_ids();
         if should_commit && !self.is_confirmed() {
-            return Outcome::Stuck(Obstacle::NeedlessAbort);
+            return Outcome::Stuck(StuckReason::NeedlessAbort);
         }
         Outcome::Completed
     }
@@ -56,19 +56,19 @@ impl Recovery<'_> {
     }
 
     /// Why some transaction is not finished, or `None` if all are.
-    fn unfinished_transaction(&self) -> Option<Obstacle> {
+    fn unfinished_transaction(&self) -> Option<StuckReason> {
         let mut in_doubt = NodeSet::default();
         for id in self.group.iter() {
             let node = self.run.node(id);
             let has_open_transactions = node.field(fields::OPEN.name).is_some_and(|open| open.length() > 0);
             if has_open_transactions {
-                return Some(Obstacle::NoDecision);
+                return Some(StuckReason::NoDecision);
             }
-            let awaits_outcome = node.activity() == Activity::Asks;
+            let awaits_outcome = node.activity() == Activity::Campaigning;
             if awaits_outcome {
                 in_doubt.insert(id);
             }
         }
-        if in_doubt.is_empty() { None } else { Some(Obstacle::InDoubt(in_doubt)) }
+        if in_doubt.is_empty() { None } else { Some(StuckReason::InDoubt(in_doubt)) }
     }
 }

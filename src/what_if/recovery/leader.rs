@@ -11,7 +11,7 @@
 
 use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, settle};
 use crate::model::{NodeFacts, NodeId, NodeSet};
-use crate::what_if::failure::Obstacle;
+use crate::what_if::failure::StuckReason;
 
 /// How many turns each node gets to become leader.
 const TURNS_PER_CANDIDATE: usize = 3;
@@ -45,7 +45,7 @@ impl Recovery<'_> {
             let waiting = self.nodes_about_to_time_out(leader, heard_leader);
             if !waiting.is_empty() {
                 let Some(node) = timeouts.find(|node| waiting.contains(*node)) else {
-                    return Outcome::Stuck(Obstacle::NoLeader);
+                    return Outcome::Stuck(StuckReason::NoLeader);
                 };
                 self.time_out(node).await;
                 asked_leadership = None;
@@ -100,25 +100,25 @@ impl Recovery<'_> {
     }
 
     /// Why no request is complete yet under this leader, or `None` if one is.
-    fn obstacle(&self, leader: Option<NodeId>) -> Option<Obstacle> {
-        let Some(leader) = leader else { return Some(Obstacle::NoLeader) };
+    fn obstacle(&self, leader: Option<NodeId>) -> Option<StuckReason> {
+        let Some(leader) = leader else { return Some(StuckReason::NoLeader) };
 
         // A Raft leader applies only what is committed. A primary applies at once, so its client must have the reply.
         let raft = self.run.raft(leader);
         let is_committed = self.has_applied(leader) && (raft.is_some() || self.is_confirmed());
         if !is_committed {
-            return Some(Obstacle::NoCommit(leader));
+            return Some(StuckReason::NoCommit(leader));
         }
 
         let members = self.members(leader).iter();
         let behind: NodeSet =
             members.filter(|node| !self.is_witness(*node) && !self.has_applied(*node)).collect();
         if !behind.is_empty() {
-            return Some(Obstacle::LeftBehind(behind));
+            return Some(StuckReason::LeftBehind(behind));
         }
 
         if raft.is_some_and(|raft| raft.extensions.members.joint.is_some()) {
-            return Some(Obstacle::JointForever(leader));
+            return Some(StuckReason::JointForever(leader));
         }
         None
     }
@@ -127,12 +127,12 @@ impl Recovery<'_> {
     fn members(&self, leader: NodeId) -> NodeSet {
         let Some(raft) = self.run.raft(leader) else { return self.group };
         let members: NodeSet = raft.peers().chain([leader]).collect();
-        members.among(self.group)
+        members.intersection(self.group)
     }
 
     /// A witness applies no commands.
     fn is_witness(&self, node: NodeId) -> bool {
-        self.run.raft(node).is_some_and(|raft| raft.extensions.witness)
+        self.run.raft(node).is_some_and(|raft| raft.extensions.is_witness)
     }
 
     /// The nodes that would time out after a round of heartbeats.

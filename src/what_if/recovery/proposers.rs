@@ -7,7 +7,7 @@
 use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, settle};
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
-use crate::what_if::failure::Obstacle;
+use crate::what_if::failure::StuckReason;
 use crate::what_if::run::Family;
 
 /// How many turns each node gets to propose.
@@ -19,7 +19,7 @@ impl Recovery<'_> {
     /// Lets each node in turn propose and retry.
     pub(super) async fn with_proposers(&mut self) -> Outcome {
         // A separate acceptor that has missed Decide cannot ask for it, so only proposers have to learn the result.
-        self.group = self.group.among(self.run.sim.config().proposers());
+        self.group = self.group.intersection(self.run.sim.config().proposers());
 
         let rotation: Vec<NodeId> = self.group.iter().collect();
         for node in rotation.repeat(TURNS_PER_PROPOSER) {
@@ -36,9 +36,9 @@ impl Recovery<'_> {
 
         let behind = self.nodes_behind();
         if behind.is_empty() || behind == self.group {
-            Outcome::Stuck(Obstacle::NoDecision)
+            Outcome::Stuck(StuckReason::NoDecision)
         } else {
-            Outcome::Stuck(Obstacle::LeftBehind(behind))
+            Outcome::Stuck(StuckReason::LeftBehind(behind))
         }
     }
 
@@ -48,7 +48,7 @@ impl Recovery<'_> {
         let rounds_behind = self.highest_round().saturating_sub(self.run.node(node).epoch);
         let retries = rounds_behind.min(MAX_ROUNDS_BEHIND) + TIMEOUTS_PER_TURN as u64;
 
-        if elections::are_on(self.run.sim.profile(), self.run.sim.config()) {
+        if elections::has_elections_on(self.run.sim.profile(), self.run.sim.config()) {
             return self.campaign_and_propose(node, retries).await;
         }
         if self.takes_request(node) {

@@ -6,8 +6,8 @@
 use super::{Part, Question, Survey};
 use crate::model::{Command, Datum, NodeSet, UiText};
 use crate::protocol::news;
-use crate::search::exact::acceptors::Verdict;
-use crate::search::exact::{ExactOutlook, Finding, Grounds};
+use crate::search::exact::acceptors::ValueStatus;
+use crate::search::exact::{ExactOutlook, Grounds, ItemVerdict};
 use crate::why::subject::chosen_values_reader;
 use crate::why::{NonEvent, Subject};
 
@@ -22,15 +22,15 @@ impl Survey<'_> {
         }
 
         let choosing_event = Part::Why(Subject::Chosen);
-        let is_single_decree = facts.profile.purpose.one;
+        let is_single_decree = facts.profile.liveness.is_single_decree;
         if !is_single_decree {
             return Some(Question::new(UiText::plain("question.chosen-slots"), choosing_event));
         }
 
         // Each conclusion of Paxos names a chosen value with its ballot and its majority.
         let mut parts = Vec::new();
-        for conclusion in (facts.profile.conclusions)(facts) {
-            let longest_form = conclusion.forms.into_iter().next();
+        for conclusion in (facts.profile.run_results)(facts) {
+            let longest_form = conclusion.texts.into_iter().next();
             if let Some(text) = longest_form {
                 parts.push(Part::Sentence(UiText { key: "why.majority-accepted".into(), ..text }));
             }
@@ -78,21 +78,21 @@ impl Survey<'_> {
 
     /// Whether a value is the only one that was requested, and its client is still waiting.
     fn is_unopposed(&self, value: &Command) -> bool {
-        let mut requests = self.facts.clients.newest();
+        let mut requests = self.facts.clients.newest_first();
         let has_client = requests.any(|(_, request)| request.is_pending() && request.command == *value);
         has_client && self.facts.safety().requested().len() == 1
     }
 
     /// Names the values that can still be chosen, if there are several and the [`ExactOutlook`] applies.
     pub(super) fn open_race(&self) -> Option<UiText> {
-        if !self.facts.profile.purpose.one {
+        if !self.facts.profile.liveness.is_single_decree {
             return None;
         }
 
         let history = self.past.history;
-        let outlook = ExactOutlook::of(history.present(), []).ok()?;
+        let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
         let possible = outlook.findings.into_iter().filter_map(|finding| match finding {
-            Finding::Value(found) if found.verdict == Verdict::Possible => found.value.flatten(),
+            ItemVerdict::Value(found) if found.verdict == ValueStatus::Possible => found.value.flatten(),
             _ => None,
         });
         let values: Vec<Datum> = possible.map(Datum::from).collect();
@@ -103,9 +103,9 @@ impl Survey<'_> {
     /// search, but it does not apply to every run.
     fn about_chances(&self, value: &Command) -> Option<Question> {
         let history = self.past.history;
-        let outlook = ExactOutlook::of(history.present(), []).ok()?;
+        let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
         let grounds = outlook.findings.iter().find_map(|finding| match finding {
-            Finding::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.grounds),
+            ItemVerdict::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.grounds),
             _ => None,
         })?;
 

@@ -4,9 +4,9 @@
 //! and then the question is not offered.
 
 use super::{Part, Question, Survey};
-use crate::model::{Answer, NodeSet, Request, UiText};
-use crate::search::exact::logs::{EntryVerdict, Verdict};
-use crate::search::exact::{ExactOutlook, Finding};
+use crate::model::{NodeSet, Request, RequestStatus, UiText};
+use crate::search::exact::logs::{EntryStatus, EntryVerdict};
+use crate::search::exact::{ExactOutlook, ItemVerdict};
 
 /// How many of the newest requests are searched for one without a reply.
 const MAX_REQUESTS: usize = 8;
@@ -14,7 +14,7 @@ const MAX_REQUESTS: usize = 8;
 impl Survey<'_> {
     /// Whether the newest write that will get no reply can still commit, unless it is safe or no log has it.
     pub(super) fn about_orphaned_entry(&self) -> Option<Question> {
-        let mut requests = self.facts.clients.newest().take(MAX_REQUESTS).map(|(_, request)| request);
+        let mut requests = self.facts.clients.newest_first().take(MAX_REQUESTS).map(|(_, request)| request);
         let request = requests.find(|request| is_orphaned_write(request))?;
         let holders = self.holders_of(request);
         if holders.is_empty() {
@@ -23,11 +23,11 @@ impl Survey<'_> {
 
         let entry = self.verdict_on(request)?;
         let mut sentences = match entry.verdict {
-            Verdict::Safe => return None,
-            Verdict::Doomed => vec![UiText::plain("why.entry-doomed").with("names", holders)],
-            Verdict::AtRisk => vec![UiText::plain("why.entry-at-risk").with("names", holders)],
+            EntryStatus::Safe => return None,
+            EntryStatus::Doomed => vec![UiText::plain("why.entry-doomed").with("names", holders)],
+            EntryStatus::AtRisk => vec![UiText::plain("why.entry-at-risk").with("names", holders)],
         };
-        if entry.verdict == Verdict::AtRisk {
+        if entry.verdict == EntryStatus::AtRisk {
             sentences.extend(threat(&entry));
         }
 
@@ -40,19 +40,17 @@ impl Survey<'_> {
 
     /// The nodes whose logs have the entry of a request.
     fn holders_of(&self, request: &Request) -> NodeSet {
-        let holders = self
-            .facts
-            .nodes
-            .iter()
-            .filter(|node| node.log().is_some_and(|log| request.is(log.entry(request.ticket.index))));
+        let holders = self.facts.nodes.iter().filter(|node| {
+            node.log().is_some_and(|log| request.matches_entry(log.entry(request.ticket.index)))
+        });
         holders.map(|node| node.id).collect()
     }
 
     fn verdict_on(&self, request: &Request) -> Option<EntryVerdict> {
         let history = self.past.history;
-        let outlook = ExactOutlook::of(history.present(), []).ok()?;
+        let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
         outlook.findings.into_iter().find_map(|finding| match finding {
-            Finding::Entry(entry)
+            ItemVerdict::Entry(entry)
                 if (entry.index, entry.term) == (request.ticket.index, request.ticket.epoch) =>
             {
                 Some(entry)
@@ -64,7 +62,9 @@ impl Survey<'_> {
 
 /// Whether a request is a write that was sent once, and whose client will get no reply.
 fn is_orphaned_write(request: &Request) -> bool {
-    matches!(request.answer, Answer::Unknown) && !request.is_read() && request.earlier.is_empty()
+    matches!(request.status, RequestStatus::Unknown)
+        && !request.is_read()
+        && request.earlier_attempts.is_empty()
 }
 
 /// The node that can overwrite an entry, unless other things would have to happen first.

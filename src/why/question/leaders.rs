@@ -6,13 +6,13 @@
 
 use super::{Part, Question, Survey};
 use crate::catalog;
-use crate::model::overview::{RoundStatus, Source};
+use crate::model::overview::{OverviewInput, WaitingFor};
 use crate::model::why_not::TrialStart;
 use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use crate::protocol::news::elects_by_ballot;
-use crate::why::deed::Deed;
+use crate::why::deed::ExplainedAction;
 use crate::why::inquiry::Inquiry;
-use crate::why::{Findings, NonEvent, Past, Place, Subject, health, trial};
+use crate::why::{CausalHistory, NonEvent, StateLocation, Subject, WhyAnswer, health, trial};
 
 impl Survey<'_> {
     /// Why there is no leader: a summary, and then what each candidate lacks. Without candidates, the answer continues
@@ -29,16 +29,16 @@ impl Survey<'_> {
         let mut nodes = health::candidates(facts);
         if nodes.is_empty() {
             let campaigners =
-                facts.nodes.iter().filter(|node| trial::campaigns(self.past.present(), node.id));
+                facts.nodes.iter().filter(|node| trial::campaigns(self.past.cluster(), node.id));
             nodes = campaigners
-                .min_by_key(|node| (facts.with_newer_members(node).len(), election_due(node)))
+                .min_by_key(|node| (facts.nodes_with_newer_members(node).len(), election_due(node)))
                 .map(|node| node.id)
                 .into_iter()
                 .collect();
         }
 
         let mut parts: Vec<Part> =
-            health::explain_vacancy(self.past.present(), facts).into_iter().map(Part::Sentence).collect();
+            health::explain_vacancy(self.past.cluster(), facts).into_iter().map(Part::Sentence).collect();
         for node in nodes.iter() {
             parts.extend(NonEvent::named("lead", vec![node.into()], facts).map(Part::WhyNot));
         }
@@ -48,13 +48,13 @@ impl Survey<'_> {
     /// Why Multi-Paxos has no leader: what each ballot lacks, or else when the next one starts.
     fn about_missing_promises(&self) -> Question {
         let facts = self.facts;
-        let mut sentences = Vec::from_iter(facts.lost_majority());
-        for round in catalog::overview(&Source::new(facts)).rounds {
-            if let Some(RoundStatus::Collecting(tally)) = round.status {
+        let mut sentences = Vec::from_iter(facts.why_no_majority());
+        for round in catalog::overview(&OverviewInput::new(facts)).rounds {
+            if let Some(WaitingFor::Replies(tally)) = round.waiting_for {
                 sentences.push(tally.sentence());
             }
         }
-        if facts.nodes.iter().all(|node| node.activity() != Activity::Asks) {
+        if facts.nodes.iter().all(|node| node.activity() != Activity::Campaigning) {
             sentences.push(UiText::plain("why.no-candidate"));
         }
 
@@ -77,7 +77,7 @@ impl Survey<'_> {
         let Some(newest) = newest else { return Vec::new() };
 
         // A proposer of single-decree Paxos is no leader.
-        let is_single_decree = newest.profile.purpose.one;
+        let is_single_decree = newest.profile.liveness.is_single_decree;
         if is_single_decree {
             return Vec::new();
         }
@@ -101,19 +101,20 @@ impl Survey<'_> {
         let mut sentences = vec![unaware.with("term", epoch).with("other", successor)];
 
         let mut inquiry = Inquiry { past: &mut self.past, facts: self.facts };
-        sentences.extend(inquiry.explain_outage(successor, leader.id).unwrap_or_default().says);
+        sentences.extend(inquiry.explain_outage(successor, leader.id).unwrap_or_default().sentences);
         Some(Question { text, parts: sentences.into_iter().map(Part::Sentence).collect() })
     }
 
     /// How the newest leader came to lead.
     pub(super) fn about_leader(&mut self) -> Option<Question> {
         let leader = self.facts.newest_leader()?;
-        let role = self.facts.profile.fields.iter().find(|field| field.word == "role")?.whole();
+        let role = self.facts.profile.fields.iter().find(|field| field.why_name == "role")?.whole();
 
-        if let Some(number) = self.past.unchanged_since(Place::Of(leader.id, role), self.past.next_step())
-            && let Some(deed) = self.past.deeds(number).into_iter().find(Deed::becomes_leader)
+        if let Some(number) =
+            self.past.unchanged_since(StateLocation::Field(leader.id, role), self.past.next_step())
+            && let Some(action) = self.past.actions(number).into_iter().find(ExplainedAction::becomes_leader)
         {
-            return Some(deed.into());
+            return Some(action.into());
         }
 
         // A role that came with the initial state is worth a question only before the first step.
@@ -142,7 +143,7 @@ impl Survey<'_> {
         }
 
         let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), Part::Winners)];
-        for node in self.facts.nodes.iter().filter(|node| node.status.doing != Activity::Leads) {
+        for node in self.facts.nodes.iter().filter(|node| node.status.activity != Activity::Leading) {
             let arguments = vec![Datum::from(node.id)];
             questions.extend(NonEvent::named("lead", arguments.clone(), self.facts).map(Question::from));
 
@@ -169,24 +170,24 @@ fn log_end(node: &NodeFacts) -> Option<(u64, u64)> {
 }
 
 /// Whether a node would win an election if all nodes were up and all links worked.
-fn can_win(past: &Past<'_>, node: NodeId) -> bool {
-    trial::run(past.present(), node, TrialStart::Recovered).last.won.is_some()
+fn can_win(past: &CausalHistory<'_>, node: NodeId) -> bool {
+    trial::run(past.cluster(), node, TrialStart::Recovered).last.won_term.is_some()
 }
 
 /// The nodes that can win, and then the votes that each node would get.
-pub(super) fn winners(past: &mut Past<'_>, facts: &Facts) -> Findings {
-    let winners: NodeSet = facts.config.all().filter(|node| can_win(past, *node)).collect();
+pub(super) fn winners(past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
+    let winners: NodeSet = facts.config.node_ids().filter(|node| can_win(past, *node)).collect();
     let key = match winners.len() {
         0 => "why.winners-none",
         count if count == facts.nodes.len() => "why.winners-all",
         _ => "why.winners",
     };
 
-    let mut answer = Findings::new(UiText::plain(key).with("names", winners));
-    for node in facts.config.all() {
+    let mut answer = WhyAnswer::new(UiText::plain(key).with("names", winners));
+    for node in facts.config.node_ids() {
         let Some(win) = NonEvent::named("win", vec![node.into()], facts) else { continue };
         // The count of votes ends each answer. The reasons before it would repeat for every node.
-        answer.add_sentences(win.answer(past, facts).says.pop());
+        answer.add_sentences(win.answer(past, facts).sentences.pop());
     }
     answer
 }

@@ -5,7 +5,7 @@
 
 use super::{pages, root};
 use crate::commands::Place;
-use crate::common::program::{ProcessOutput, finish, isolated};
+use crate::common::program::{ProcessOutput, isolated_command, run_to_end};
 use crate::common::pty::{CTRL_C, Terminal};
 use crate::common::tier::{FULL, in_parallel};
 use crate::progress_class::own_lesson;
@@ -62,10 +62,10 @@ fn environment(place: &Place) -> [(&'static str, String); 3] {
 }
 
 fn shell(place: &Place, line: &str) -> ProcessOutput {
-    let mut command = isolated("sh");
+    let mut command = isolated_command("sh");
     command.args(["-c", line]).current_dir(place.path("")).envs(environment(place));
     command.stdout(Stdio::piped()).stderr(Stdio::piped());
-    finish(command, "")
+    run_to_end(command, "")
 }
 
 /// Opens a full-screen command, takes one step and quits.

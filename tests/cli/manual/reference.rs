@@ -91,11 +91,11 @@ fn facts(of: &str) -> String {
 }
 
 fn protocol(profile: &'static Profile) -> String {
-    let options = profile.choices.iter().map(|option| {
+    let options = profile.options.iter().map(|option| {
         [
             code(option.name),
             option.valid_values(),
-            option.usual.into(),
+            option.default_value.into(),
             text(format!("option.{}", option.name)),
         ]
     });

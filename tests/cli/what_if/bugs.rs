@@ -70,7 +70,7 @@ fn the_table_has_every_bug_and_agrees_with_the_rules() {
     for (protocol, bug, expected) in cases() {
         let profile = catalog::protocol(protocol).unwrap().profile;
         for row in profile.counterexamples_of(profile.bug(bug).unwrap()) {
-            let wanted = if matches!(row.damage, BugEffect::Guarantee(_)) { Violated } else { Stuck };
+            let wanted = if matches!(row.effect, BugEffect::Violates(_)) { Violated } else { Stuck };
             assert!([wanted, Both].contains(&expected), "{protocol} {bug}");
         }
     }

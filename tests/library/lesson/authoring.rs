@@ -1,6 +1,6 @@
 //! Tools for authors of lessons, in the real program: a template, and a run saved as a lesson.
 
-use crate::common::program::{ProcessOutput, bare, finish};
+use crate::common::program::{ProcessOutput, run_to_end, synod_command};
 use std::path::Path;
 use std::sync::Arc;
 use synod::catalog::{self, PROTOCOLS, Setup};
@@ -12,9 +12,9 @@ use synod::storage::save;
 
 fn synod(folder: &Path, arguments: &[&str], input: &str) -> ProcessOutput {
     let state = tempfile::tempdir().unwrap();
-    let mut command = bare(state.path(), folder);
+    let mut command = synod_command(state.path(), folder);
     command.args(arguments).env("LANG", "C");
-    finish(command, input)
+    run_to_end(command, input)
 }
 
 #[test]
@@ -73,8 +73,8 @@ fn a_new_lesson_is_proved_in_every_protocol_and_language() {
     for entry in PROTOCOLS {
         for language in Language::all() {
             let text = template::new("my-first", &Setup::new(entry), None, language.catalog()).unwrap();
-            let (lesson, proof) = check::read(text.as_bytes(), 1);
-            assert!(proof.faults.is_empty(), "{}: {:?}\n{text}", entry.profile.name, proof.faults);
+            let (lesson, report) = check::check_file(text.as_bytes(), 1);
+            assert!(report.problems.is_empty(), "{}: {:?}\n{text}", entry.profile.name, report.problems);
             assert_eq!(lesson.unwrap().tasks.len(), 3);
             assert!(["<<", "#:", "skeleton."].iter().all(|gap| !text.contains(gap)), "{text}");
         }
@@ -87,9 +87,9 @@ fn a_title_is_found_however_it_is_written() {
         let setup = Setup::new(catalog::protocol("raft").unwrap());
         let text = template::new(id, &setup, None, Language::En.catalog()).unwrap();
         assert!(text.contains("\ntitle.en = "), "{text}");
-        (format!("{id}.toml"), Arc::new(Lesson::read(text.as_bytes()).unwrap()))
+        (format!("{id}.toml"), Arc::new(Lesson::parse(text.as_bytes()).unwrap()))
     };
-    library::open_chapter(["mine", "yours"].map(lesson).into_iter());
+    library::register_chapter(["mine", "yours"].map(lesson).into_iter());
     let next = library::after("mine").unwrap();
     assert_eq!(next.title(Language::En), "Lesson title");
 }
@@ -107,10 +107,10 @@ fn a_run_that_is_saved_as_a_lesson_plays_to_the_same_state() {
         }
         for language in Language::all() {
             let text = template::of_run(&session, "My Run", language.catalog());
-            let (lesson, proof) = check::read(text.as_bytes(), 1);
-            assert!(proof.faults.is_empty(), "{:?}\n{text}", proof.faults);
+            let (lesson, report) = check::check_file(text.as_bytes(), 1);
+            assert!(report.problems.is_empty(), "{:?}\n{text}", report.problems);
             let (played, _) = Playthrough::play(&lesson.unwrap()).unwrap();
-            assert_eq!(played.run.present().fingerprint(), session.present().fingerprint(), "{text}");
+            assert_eq!(played.run.cluster().fingerprint(), session.cluster().fingerprint(), "{text}");
         }
     }
 }
@@ -127,7 +127,7 @@ fn a_run_is_saved_as_a_script_or_as_a_lesson_that_is_proved() {
     let saved = |name: &str, replaces: bool| {
         let file = folder.path().join(name);
         save::run(&session, &file.to_string_lossy(), replaces, Language::En.catalog())
-            .map_err(|why| why.what.key)
+            .map_err(|why| why.message.key)
     };
     assert_eq!((saved("run.synod", false), saved("other-way.toml", false)), (Ok(()), Ok(())));
     let script = std::fs::read_to_string(folder.path().join("run.synod")).unwrap();

@@ -15,11 +15,11 @@ use synod::session::incidents::incidents;
 fn the_claims_of_all_lessons_are_proved() {
     for (name, bytes) in library::files() {
         // `.ci/run soak-lessons` proves the searches with an optimized program.
-        let faults = check::read(bytes, 0).1.faults.into_iter().map(|fault| {
-            let said = describe::diagnostic(&fault.trouble, Language::En.catalog());
-            format!("{name}:{}: {said} {:?}", fault.line, fault.evidence)
+        let problems = check::check_file(bytes, 0).1.problems.into_iter().map(|problem| {
+            let said = describe::diagnostic(&problem.diagnostic, Language::En.catalog());
+            format!("{name}:{}: {said} {:?}", problem.line, problem.evidence)
         });
-        assert_eq!(faults.collect::<Vec<_>>(), Vec::<String>::new());
+        assert_eq!(problems.collect::<Vec<_>>(), Vec::<String>::new());
     }
 }
 
@@ -31,13 +31,13 @@ fn the_claims_of_all_incidents_are_proved() {
         let written = from_script::lesson_toml(name, &std::fs::read_to_string(file).unwrap());
         // A title includes the year.
         let texts = written.lines().position(|line| line == "[objective]").unwrap();
-        let faults = check::read(written.as_bytes(), 0).1.faults.into_iter();
-        let faults = faults.filter(|fault| fault.line > texts).map(|fault| {
-            let said = describe::diagnostic(&fault.trouble, Language::En.catalog());
-            let line = written.lines().nth(fault.line - 1).unwrap_or_default();
-            format!("{name}: {said} {:?}\n{line}", fault.evidence)
+        let problems = check::check_file(written.as_bytes(), 0).1.problems.into_iter();
+        let problems = problems.filter(|problem| problem.line > texts).map(|problem| {
+            let said = describe::diagnostic(&problem.diagnostic, Language::En.catalog());
+            let line = written.lines().nth(problem.line - 1).unwrap_or_default();
+            format!("{name}: {said} {:?}\n{line}", problem.evidence)
         });
-        assert_eq!(faults.collect::<Vec<_>>(), Vec::<String>::new());
+        assert_eq!(problems.collect::<Vec<_>>(), Vec::<String>::new());
     }
 }
 
@@ -45,7 +45,7 @@ fn the_claims_of_all_incidents_are_proved() {
 fn learn(lesson: &Arc<Lesson>, language: Language) -> (Runner, String) {
     let name = lesson.id.get_ref();
     let mut runner =
-        Runner::new(lesson.clone(), language).unwrap_or_else(|fault| panic!("{name}: {fault:?}"));
+        Runner::new(lesson.clone(), language).unwrap_or_else(|problem| panic!("{name}: {problem:?}"));
     let mut read = String::new();
     while runner.position().page != Page::End {
         let text = runner.text();
@@ -54,14 +54,14 @@ fn learn(lesson: &Arc<Lesson>, language: Language) -> (Runner, String) {
         if options > 0 {
             assert!(runner.advance().is_err() && runner.choose(options - 1), "{name}: nothing is chosen yet");
         }
-        if runner.position().page == Page::Turn {
+        if runner.position().page == Page::Exercise {
             assert!(runner.advance().is_err(), "{name}: it is the learner's turn");
-            let lines = runner.task().beats.iter().flat_map(|beat| &beat.lines);
-            let lines: Vec<String> = lines.map(|line| line.written.get_ref().clone()).collect();
+            let lines = runner.task().beats.iter().flat_map(|beat| &beat.commands);
+            let lines: Vec<String> = lines.map(|line| line.source.get_ref().clone()).collect();
             for line in lines {
                 runner.act(&line, &mut |_| {}).unwrap_or_else(|stop| panic!("{name}: {line}: {stop:?}"));
             }
-            assert!(runner.aims().iter().all(|(_, met)| *met), "{name}");
+            assert!(runner.conditions().iter().all(|(_, met)| *met), "{name}");
         }
         runner.advance().unwrap_or_else(|why| panic!("{name}: {why:?}"));
     }
@@ -81,7 +81,7 @@ fn every_lesson_can_be_learned_in_every_language() {
             assert_eq!(record.answers.len(), asked);
             let par = lesson.goal().and_then(|goal| goal.par.as_ref()).map(|par| *par.get_ref());
             assert_eq!(record.best, par, "{}", lesson.id.get_ref());
-            let secret = lesson.setup.broken.first().filter(|_| lesson.setup.config.secret);
+            let secret = lesson.setup.injected_bugs.first().filter(|_| lesson.setup.config.hides_bugs);
             assert!(secret.is_none_or(|rule| !read.contains(rule.name)), "a secret has no name");
             let mut pages = 1;
             while runner.back() {
@@ -105,7 +105,7 @@ fn each_card_agrees_with_its_lesson() {
         let par = lesson.goal().and_then(|goal| goal.par.as_ref());
         assert_eq!(card.par(), par.map(|par| *par.get_ref()), "{id}");
         for (language, title) in lesson.title.all() {
-            assert_eq!(card.title(language), title.written.get_ref().trim());
+            assert_eq!(card.title(language), title.source.get_ref().trim());
         }
         places.push((CHAPTERS.iter().position(|chapter| *chapter == card.chapter), lesson.order));
     }

@@ -66,8 +66,8 @@ fn error_of_command(command: &str) -> Option<String> {
          title.en = 'One'\nobjective.en = 'One.'\ncluster.protocol = 'raft'\n\
          [[task]]\nid = 'only'\ntext.en = 'Look.'\nstart = ['{command}']\n"
     );
-    let faults = Lesson::read(source.as_bytes()).err()?;
-    Some(describe::diagnostic(&faults[0].trouble, Language::En.catalog()))
+    let problems = Lesson::parse(source.as_bytes()).err()?;
+    Some(describe::diagnostic(&problems[0].diagnostic, Language::En.catalog()))
 }
 
 #[test]

@@ -5,7 +5,7 @@ use crate::common::tier::{by_tier, in_parallel};
 use std::sync::Arc;
 use synod::i18n::Language;
 use synod::lesson::check::{self, VARIANTS, test_conclusions};
-use synod::lesson::file::Fault;
+use synod::lesson::file::LessonProblem;
 use synod::lesson::format::TaskKind;
 use synod::lesson::{Lesson, Runner, library};
 
@@ -23,22 +23,22 @@ fn election(keys: &str) -> String {
 }
 
 /// The warnings about a lesson, which must have no errors.
-fn warnings(source: &str, variants: usize) -> Vec<Fault> {
-    let (lesson, proof) = check::read(source.as_bytes(), 0);
-    assert_eq!(proof.faults.iter().map(ToString::to_string).collect::<Vec<_>>(), [""; 0]);
+fn warnings(source: &str, variants: usize) -> Vec<LessonProblem> {
+    let (lesson, report) = check::check_file(source.as_bytes(), 0);
+    assert_eq!(report.problems.iter().map(ToString::to_string).collect::<Vec<_>>(), [""; 0]);
     test_conclusions(&lesson.unwrap(), variants).into_iter().flat_map(|tested| tested.warnings).collect()
 }
 
 /// Types the commands of a warning as a learner, who must win with them while the conclusion is false.
-fn assert_wins_falsely(source: &str, warning: &Fault) {
-    let mut runner = Runner::new(Arc::new(Lesson::read(source.as_bytes()).unwrap()), Language::En).unwrap();
+fn assert_wins_falsely(source: &str, warning: &LessonProblem) {
+    let mut runner = Runner::new(Arc::new(Lesson::parse(source.as_bytes()).unwrap()), Language::En).unwrap();
     if let Some(goal) = runner.lesson().task("goal") {
         runner.go_to(goal);
     }
     for command in &warning.evidence {
         assert!(runner.act(command, &mut |_| {}).is_ok(), "{command} in {:?}", warning.evidence);
     }
-    assert!(runner.advance().is_ok() && runner.is_elsewhere(), "{:?}", warning.evidence);
+    assert!(runner.advance().is_ok() && runner.shows_authors_solution(), "{:?}", warning.evidence);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn a_claim_that_fits_only_the_authors_solution_gets_a_warning_with_a_short_run()
 fn a_value_that_another_solution_lacks_gets_a_warning() {
     let source = election("so.en = 'The vote went to {{ n2.voted_for }}.'");
     let [warning] = &warnings(&source, FEW)[..] else { panic!("expected one warning") };
-    assert_eq!(warning.trouble.what.key, "check.conclusion-value");
+    assert_eq!(warning.diagnostic.message.key, "check.conclusion-value");
     assert_eq!(warning.line, line_of(&source, "so.en"));
 }
 
@@ -175,7 +175,7 @@ fn every_statement_in_a_built_in_conclusion_is_a_claim_or_marked_as_general() {
     let mut unchecked = Vec::new();
     for card in library::library() {
         for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Act) {
-            let parts = unchecked_parts(task.so.get(Language::En).unwrap().text.source());
+            let parts = unchecked_parts(task.conclusion.get(Language::En).unwrap().text.source());
             unchecked.extend(parts.iter().map(|part| format!("{} {}: {part}", card.id, task.id.get_ref())));
         }
     }

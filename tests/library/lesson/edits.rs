@@ -1,19 +1,19 @@
 //! A valid lesson with all features, single changes to it, and the mistakes that the checker reports.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use std::process::Output;
 use synod::lesson::check;
-use synod::lesson::file::Fault;
+use synod::lesson::file::LessonProblem;
 
 pub const BASE: &str = include_str!("../../fixtures/lesson.toml");
 
-pub fn faults(text: &[u8]) -> Vec<Fault> {
-    check::read(text, 1).1.faults
+pub fn faults(text: &[u8]) -> Vec<LessonProblem> {
+    check::check_file(text, 1).1.problems
 }
 
 /// The keys of the mistakes, each with its line.
 pub fn found(text: &str) -> Vec<(String, usize)> {
-    let one = |fault: Fault| (fault.trouble.what.key.into_owned(), fault.line);
+    let one = |problem: LessonProblem| (problem.diagnostic.message.key.into_owned(), problem.line);
     faults(text.as_bytes()).into_iter().map(one).collect()
 }
 
@@ -37,7 +37,7 @@ pub fn run(files: &[(&str, &str)], arguments: &[&str]) -> (Option<i32>, String, 
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(path, text).unwrap();
     }
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.args(["check", "--state-dir", "state", "--lang", "en"]).args(arguments);
     let Output { status, stdout, stderr } = command.current_dir(folder.path()).output().unwrap();
     (status.code(), String::from_utf8(stdout).unwrap(), String::from_utf8(stderr).unwrap())

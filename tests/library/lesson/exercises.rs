@@ -5,7 +5,7 @@
 
 use super::missions::scene::Scenes;
 use super::missions::{history, open};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use std::sync::Arc;
 use synod::lesson::format::TaskKind;
@@ -46,7 +46,7 @@ impl Game {
     }
 
     fn is_won(&self) -> bool {
-        self.runner.turn().unwrap().attempt.reached.is_some()
+        self.runner.learner_run().unwrap().attempt.reached.is_some()
     }
 
     /// Makes a move if it is possible. Fails if the verdict then disagrees with the text.
@@ -73,12 +73,12 @@ impl Game {
 
     /// Plays the solution with a few changes, and returns whether it wins. Seed 0 makes none.
     fn play_variation(&mut self, seed: u64) -> Result<bool, String> {
-        if let events @ 1.. = self.runner.turn().unwrap().attempt.events() {
+        if let events @ 1.. = self.runner.learner_run().unwrap().attempt.events() {
             self.runner.act(&format!("back {events}"), &mut |_| {}).unwrap();
         }
         self.moves.clear();
 
-        let random = &mut Numbers(seed);
+        let random = &mut Rng(seed);
         for planned in self.plan(seed.min(1 + seed % 6), random) {
             let line = planned.unwrap_or_else(|| self.move_on_message(random));
             self.play(&line)?;
@@ -90,8 +90,8 @@ impl Game {
     }
 
     /// The changed solution. `None` stands for a move on a message that is then in flight.
-    fn plan(&self, changes: u64, random: &mut Numbers) -> Vec<Option<String>> {
-        let solution = self.runner.task().lines().map(|command| Some(command.line.to_string()));
+    fn plan(&self, changes: u64, random: &mut Rng) -> Vec<Option<String>> {
+        let solution = self.runner.task().commands().map(|command| Some(command.command.to_string()));
         let mut plan: Vec<_> = solution.chain([None]).collect();
 
         for _ in 0..changes {
@@ -116,7 +116,7 @@ impl Game {
     }
 
     /// A move on a node, and a later one that takes it back or lets it take effect.
-    fn detour(&self, random: &mut Numbers) -> [String; 2] {
+    fn detour(&self, random: &mut Rng) -> [String; 2] {
         let facts = self.runner.facts();
         let node = facts.nodes[random.below(facts.nodes.len())].id;
         let values = if facts.profile.name == "paxos" {
@@ -136,14 +136,14 @@ impl Game {
         }
     }
 
-    fn move_on_message(&self, random: &mut Numbers) -> String {
+    fn move_on_message(&self, random: &mut Rng) -> String {
         let Some(flight) = random.pick(&self.runner.facts().messages) else { return String::new() };
         let verb = match random.below(10) {
             0 => "drop",
             1 => "duplicate",
             _ => "deliver",
         };
-        format!("{verb} m{}", flight.letter.id().0)
+        format!("{verb} m{}", flight.message.id().0)
     }
 }
 
@@ -151,15 +151,15 @@ fn assert_verdicts_follow_texts(runs: u64) {
     let results = in_parallel(exercises(), |(card, task)| {
         let mut game = Game::new(&card.lesson(), &task);
         let wins: Result<Vec<bool>, _> = (0..runs).map(|seed| game.play_variation(seed)).collect();
-        let fault = match wins {
+        let problem = match wins {
             Ok(wins) if wins[0] && wins.contains(&false) => return None,
             Ok(_) => "the solution must win, and some variation must not".into(),
-            Err(fault) => fault,
+            Err(problem) => problem,
         };
-        Some(format!("{}/{task}: {fault}", card.id))
+        Some(format!("{}/{task}: {problem}", card.id))
     });
-    let faults: Vec<String> = results.into_iter().flatten().collect();
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
+    let problems: Vec<String> = results.into_iter().flatten().collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn the_check_refutes_each_exercise_without_its_avoid_condition() {
         let table = if task == "goal" { &mut file["goal"] } else { &mut file["task"][index] };
 
         if table.as_table_mut().unwrap().remove("avoid").is_some() {
-            let mut game = Game::new(&Arc::new(Lesson::read(file.to_string().as_bytes()).unwrap()), &task);
+            let mut game = Game::new(&Arc::new(Lesson::parse(file.to_string().as_bytes()).unwrap()), &task);
             assert!((0..1_000).any(|seed| game.play_variation(seed).is_err()), "{}/{task}", card.id);
         }
     });

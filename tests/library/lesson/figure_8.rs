@@ -2,8 +2,8 @@
 //! merely has a copy.
 
 use super::missions::{alone, history, open};
-use crate::common::random::Numbers;
-use crate::common::sessions::played;
+use crate::common::random::Rng;
+use crate::common::sessions::session_from_script;
 use crate::common::tier::by_tier;
 use synod::i18n::Language;
 use synod::lesson::Runner;
@@ -36,7 +36,7 @@ fn why_missed(runner: &Runner) -> Option<String> {
 }
 
 fn goals_reached(runner: &Runner) -> usize {
-    runner.aims().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 fn play(runner: &mut Runner, moves: &str) {
@@ -54,7 +54,7 @@ fn play_on(runner: &mut Runner, moves: &str) {
 }
 
 fn assert_holds(runner: &Runner, condition: &str) {
-    played(&format!("{}\nexpect {condition}\n", runner.turn().unwrap().run.script()));
+    session_from_script(&format!("{}\nexpect {condition}\n", runner.learner_run().unwrap().run.script()));
 }
 
 #[test]
@@ -117,7 +117,7 @@ fn a_deposit_that_is_copied_later_is_safe_if_it_has_no_rival_or_a_new_entry_foll
     }
 }
 
-fn random_move(random: &mut Numbers) -> String {
+fn random_move(random: &mut Rng) -> String {
     let [node, other] = [(); 2].map(|()| 1 + random.below(3));
     match random.below(12) {
         0 => format!("crash n{node}"),
@@ -132,7 +132,7 @@ fn random_move(random: &mut Numbers) -> String {
 
 /// Whether synod's analysis of all futures says that the deposit can still be either lost or committed.
 fn is_at_risk(runner: &Runner) -> bool {
-    let mut run = played(&runner.turn().unwrap().run.script());
+    let mut run = session_from_script(&runner.learner_run().unwrap().run.script());
     let Ok(Outcome::Show(view)) = run.read("show outcomes", &mut |_| {}) else { panic!() };
     let outcomes = run.show(view.as_ref(), Language::En.catalog()).unwrap();
     outcomes.lines().any(|line| line.starts_with("index 1, term 1:") && line.contains("at risk"))
@@ -144,7 +144,7 @@ fn no_random_run_is_sent_back_while_the_deposit_is_at_risk() {
     let openings = ["drop n1>n2,n3 append; crash n1", RIVALS];
     let mut misses = Vec::new();
     for seed in 0..by_tier(60, 2_000) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let mut runner = mission_after(random.one_of(&[SURVIVES, VANISHES]));
         play(&mut runner, random.one_of(&openings));
 
@@ -153,7 +153,7 @@ fn no_random_run_is_sent_back_while_the_deposit_is_at_risk() {
             why_missed(&runner)
         });
         if let Some(why) = first_miss.filter(|why| why == SAFE || why == REPLACED) {
-            assert!(!is_at_risk(&runner), "{why}\n{}", runner.turn().unwrap().run.script());
+            assert!(!is_at_risk(&runner), "{why}\n{}", runner.learner_run().unwrap().run.script());
             misses.push(why);
         }
     }

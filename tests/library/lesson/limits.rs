@@ -1,6 +1,6 @@
 //! Malicious lessons: each is refused or shown without harm, in less than a second and 100 MB.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use crate::common::tier::{by_tier, is_in_time};
 use std::fs::File;
 use std::path::Path;
@@ -47,7 +47,7 @@ fn used(_id: u32) -> Option<(f64, u64)> {
 fn run(folder: &Path, arguments: &[&str]) -> ProcessOutput {
     let said = folder.join("said");
     let file = File::create(&said).unwrap();
-    let mut command = isolated(env!("CARGO_BIN_EXE_synod"));
+    let mut command = isolated_command(env!("CARGO_BIN_EXE_synod"));
     command.current_dir(folder).args(["--lang", "en", "--state-dir", "state"]).args(arguments);
     command.stdin(Stdio::null()).stdout(file.try_clone().unwrap()).stderr(file);
     let mut child = command.spawn().unwrap();

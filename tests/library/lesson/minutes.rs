@@ -27,15 +27,15 @@ fn words(blocks: &[Block]) -> usize {
 /// The words that a page adds to the one before it.
 fn new_words(runner: &Runner) -> usize {
     let page = runner.position().page;
-    if let Page::Film(_) = page {
+    if let Page::Animation(_) = page {
         return words(&runner.caption());
     }
 
-    let text = runner.text().into_iter().filter(|paragraph| paragraph.part != ParagraphKind::Answered);
+    let text = runner.text().into_iter().filter(|paragraph| paragraph.kind != ParagraphKind::Answered);
     let mut blocks: Vec<Vec<Block>> = text.map(|paragraph| paragraph.blocks).collect();
     blocks.extend(runner.options());
-    if page == Page::Turn {
-        blocks.extend(runner.aims().into_iter().map(|(aim, _)| aim));
+    if page == Page::Exercise {
+        blocks.extend(runner.conditions().into_iter().map(|(aim, _)| aim));
     }
     blocks.iter().map(|blocks| words(blocks)).sum()
 }
@@ -43,7 +43,7 @@ fn new_words(runner: &Runner) -> usize {
 /// Plays the solution of an exercise, and returns the keys that it takes: one for each move, and those that select its
 /// node or its message.
 fn solve(runner: &mut Runner) -> usize {
-    let played = &runner.playthrough().scenes[runner.position().task];
+    let played = &runner.playthrough().played_tasks[runner.position().task];
     let history = runner.playthrough().run.history();
     let moments = history.path(played.end().moment).split_off(history.path(played.begin.moment).len());
     let moves: Vec<_> = moments.into_iter().map(|id| history.moment(id).unwrap().clone()).collect();
@@ -51,10 +51,10 @@ fn solve(runner: &mut Runner) -> usize {
     let mut keys = 0;
     let mut selected: Option<NodeId> = None;
     for moment in moves {
-        if runner.turn().unwrap().attempt.reached.is_some() {
+        if runner.learner_run().unwrap().attempt.reached.is_some() {
             break;
         }
-        let pending = runner.turn().unwrap().run.present().enabled();
+        let pending = runner.learner_run().unwrap().run.cluster().enabled_events();
         let mut deliveries = pending.iter().filter(|event| matches!(event, Event::Deliver(_)));
         keys += match &moment.event {
             // A message that cannot arrive is simply left.
@@ -67,14 +67,14 @@ fn solve(runner: &mut Runner) -> usize {
             }
             event => 1 + usize::from(std::mem::replace(&mut selected, event.node()) != event.node()),
         };
-        runner.change(|run| Ok(run.act(&moment.event, &mut |_| {})?)).unwrap();
+        runner.change(|run| Ok(run.apply(&moment.event, &mut |_| {})?)).unwrap();
     }
     keys
 }
 
 /// Plays the solution of a mission, and returns the keys that solve it in the lab.
 fn solve_mission(runner: &mut Runner) -> String {
-    let lines: Vec<String> = runner.task().lines().map(|command| command.line.to_string()).collect();
+    let lines: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
     for line in lines {
         runner.act(&line, &mut |_| {}).unwrap();
     }
@@ -108,7 +108,7 @@ fn words_of_last_pages(card: &LessonCard, runner: &Runner) -> Vec<usize> {
 
 fn estimated_minutes(card: &LessonCard) -> f64 {
     let file = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
-    let lesson = Lesson::read(&std::fs::read(file).unwrap()).unwrap();
+    let lesson = Lesson::parse(&std::fs::read(file).unwrap()).unwrap();
     let mut runner = Runner::new(Arc::new(lesson), Language::En).unwrap();
     runner.leave_out_exam();
 
@@ -122,10 +122,10 @@ fn estimated_minutes(card: &LessonCard) -> f64 {
             let phase_key = parse("→")[0];
             keys += moves.len() + KEYS_AROUND_MISSION;
             words += moves.iter().filter(|input| **input == phase_key).count() * WORDS_PER_PHASE;
-        } else if runner.position().page == Page::Turn {
+        } else if runner.position().page == Page::Exercise {
             keys += solve(&mut runner);
         } else if !runner.options().is_empty() {
-            let played = &runner.playthrough().scenes[runner.position().task];
+            let played = &runner.playthrough().played_tasks[runner.position().task];
             runner.choose(played.correct_option(runner.task()).unwrap());
             keys += 1;
         }

@@ -3,7 +3,7 @@
 //! Seeded variations of each solution add, drop, reorder and undo moves. After every move, the mission's ticks are
 //! compared with a check of the whole run, which states the [`texts`] of the goals in Rust.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use scene::{Scene, Scenes};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ mod texts;
 /// A mission of version 0.7.0, as the only task of a lesson.
 pub fn released(mission: &str) -> Arc<Lesson> {
     let path = format!("{}/tests/fixtures/v0.7.0/missions/{mission}.toml", env!("CARGO_MANIFEST_DIR"));
-    Arc::new(Lesson::read(&std::fs::read(path).unwrap()).unwrap())
+    Arc::new(Lesson::parse(&std::fs::read(path).unwrap()).unwrap())
 }
 
 /// A mission of the course without the rest of its lesson, which would be played again for every variation.
@@ -29,7 +29,7 @@ pub fn alone(card: &LessonCard, mission: &str) -> Arc<Lesson> {
     let mut file: toml::Table = std::fs::read_to_string(path).unwrap().parse().unwrap();
     file.retain(|key, _| !["goal", "exam", "explore"].contains(&key));
     file["task"].as_array_mut().unwrap().retain(|task| task["id"].as_str() == Some(mission));
-    Arc::new(Lesson::read(file.to_string().as_bytes()).unwrap())
+    Arc::new(Lesson::parse(file.to_string().as_bytes()).unwrap())
 }
 
 pub fn open(lesson: &Arc<Lesson>, mission: &str) -> Runner {
@@ -39,11 +39,11 @@ pub fn open(lesson: &Arc<Lesson>, mission: &str) -> Runner {
 }
 
 pub fn history(runner: &Runner) -> &History {
-    runner.turn().unwrap().run.history()
+    runner.learner_run().unwrap().run.history()
 }
 
 fn ticks(runner: &Runner) -> usize {
-    runner.aims().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 /// Follows a run, and counts the goals that it fulfills.
@@ -86,7 +86,7 @@ fn fulfilled_in_order(goals: &[Goal], mut scenes: &[Scene]) -> usize {
 }
 
 /// Any move, which may turn out to be impossible.
-fn random_move(nodes: usize, values: &[&str], random: &mut Numbers) -> String {
+fn random_move(nodes: usize, values: &[&str], random: &mut Rng) -> String {
     let [node, other] = [(); 2].map(|()| 1 + random.below(nodes));
     match random.below(12) {
         0 => format!("crash n{node}"),
@@ -110,8 +110,9 @@ fn variation(runner: &Runner, seed: u64, undoes: bool) -> Vec<String> {
     } else {
         ["Momo", "Kiki", "Tom"]
     };
-    let mut moves: Vec<String> = runner.task().lines().map(|command| command.line.to_string()).collect();
-    let random = &mut Numbers(seed);
+    let mut moves: Vec<String> =
+        runner.task().commands().map(|command| command.command.to_string()).collect();
+    let random = &mut Rng(seed);
 
     for _ in 0..seed.min(1 + seed % 5) {
         let [here, there] = [(); 2].map(|()| random.below(moves.len()));
@@ -140,9 +141,10 @@ fn variation(runner: &Runner, seed: u64, undoes: bool) -> Vec<String> {
 /// Puts the solution's second ending and a rewind before these moves.
 fn with_second_ending_first(runner: &Runner, moves: Vec<String>) -> Vec<String> {
     let beats = &runner.task().beats;
-    let fork = beats.iter().position(|beat| beat.lines[0].line.to_string().starts_with("back")).unwrap();
-    let ending = beats[fork..].iter().flat_map(|beat| &beat.lines).skip(1);
-    let lines = beats[0].lines.iter().chain(ending).map(|command| command.line.to_string());
+    let fork =
+        beats.iter().position(|beat| beat.commands[0].command.to_string().starts_with("back")).unwrap();
+    let ending = beats[fork..].iter().flat_map(|beat| &beat.commands).skip(1);
+    let lines = beats[0].commands.iter().chain(ending).map(|command| command.command.to_string());
     lines.chain([format!("goto {}", history(runner).cursor())]).chain(moves).collect()
 }
 
@@ -164,9 +166,9 @@ fn play(runner: &mut Runner, moves: &[String], endings: Endings, has_any_order: 
         counts.push(Count {
             ticked: ticks(runner),
             fulfilled: referee.goals_fulfilled(history),
-            fingerprint: history.present().fingerprint(),
+            fingerprint: history.cluster().fingerprint(),
         });
-        if runner.turn().unwrap().attempt.reached.is_some() {
+        if runner.learner_run().unwrap().attempt.reached.is_some() {
             break;
         }
     }
@@ -178,7 +180,7 @@ fn assert_resumes(runner: &Runner, resumed: &mut Runner, counts: &[Count], moves
     let Some([_, saved]) = counts.windows(2).rfind(|pair| pair[0].ticked < pair[1].ticked) else { return };
     resumed.resume(&runner.record());
     assert_eq!(ticks(resumed), saved.ticked, "{moves:?}");
-    assert_eq!(history(resumed).present().fingerprint(), saved.fingerprint, "{moves:?}");
+    assert_eq!(history(resumed).cluster().fingerprint(), saved.fingerprint, "{moves:?}");
 }
 
 #[test]
@@ -245,8 +247,8 @@ fn a_hint_that_names_a_node_names_its_key() {
             runner.language = language;
             for block in runner.every_hint().iter().flatten() {
                 for digit in (1..=5).map(|number| number.to_string()) {
-                    let names_node = block.spans.iter().any(|span| span.words.contains(&format!("n{digit}")));
-                    let names_key = block.spans.iter().any(|span| span.style.key && span.words == digit);
+                    let names_node = block.spans.iter().any(|span| span.text.contains(&format!("n{digit}")));
+                    let names_key = block.spans.iter().any(|span| span.style.key && span.text == digit);
                     assert_eq!(names_node, names_key, "n{digit} in {block:?}");
                 }
             }

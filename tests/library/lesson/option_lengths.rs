@@ -33,7 +33,7 @@ impl Scores {
     }
 
     fn add_lesson(&mut self, runner: &Runner) {
-        for (task, played) in runner.lesson().tasks.iter().zip(&runner.playthrough().scenes) {
+        for (task, played) in runner.lesson().tasks.iter().zip(&runner.playthrough().played_tasks) {
             let Some(correct) = played.correct_option(task) else { continue };
             let texts = task.options.iter().map(|option| runner.fill(&option.text, &played.begin.facts));
             let widths: Vec<usize> = texts.map(|blocks| width(&plain(&blocks).join(" "))).collect();

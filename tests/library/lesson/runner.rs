@@ -59,7 +59,7 @@ text.en = "Step {{ step }}"
 "#;
 
 fn story() -> Runner {
-    Runner::new(Arc::new(Lesson::read(STORY.as_bytes()).unwrap()), Language::En).unwrap()
+    Runner::new(Arc::new(Lesson::parse(STORY.as_bytes()).unwrap()), Language::En).unwrap()
 }
 
 fn at(task: usize) -> Runner {
@@ -85,10 +85,10 @@ fn a_solution_may_refer_to_a_state_of_another_story() {
         .replace("[cluster]\n", &format!("[cluster]\n{twin}"))
         .replace("n2.up\"\navoid", "not n2.up\"\navoid");
     let text = text.replace("[\"restart n2\"]", "[\"goto 5\", \"crash n2\"]");
-    let lesson = Arc::new(Lesson::read(text.as_bytes()).unwrap());
+    let lesson = Arc::new(Lesson::parse(text.as_bytes()).unwrap());
     assert!(lesson.twin.is_some());
     let (mut play, _) = Playthrough::play(&lesson).unwrap();
-    assert!(play.try_solution(&lesson, lesson.tasks.last().unwrap().lines()).is_err());
+    assert!(play.try_solution(&lesson, lesson.tasks.last().unwrap().commands()).is_err());
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn a_task_is_read_page_by_page_and_each_text_keeps_its_values() {
     assert!(animation.history.depth(animation.to) > animation.history.depth(animation.from));
     runner.advance().unwrap();
     assert!(page_text(&runner).starts_with(&format!("{then}\nBack at ")), "{}", page_text(&runner));
-    assert_eq!(runner.text().last().unwrap().part, ParagraphKind::Said { newest: true });
+    assert_eq!(runner.text().last().unwrap().kind, ParagraphKind::BeatExplanation { newest: true });
     let before = runner.facts_before().unwrap();
     assert_eq!(before.step, runner.facts().step + 2);
     assert!(runner.back() && runner.back() && !runner.back(), "to the very first page");
@@ -112,18 +112,18 @@ fn a_task_is_read_page_by_page_and_each_text_keeps_its_values() {
 fn learners_act_on_their_own_run_without_later_states() {
     let mut runner = at(1);
     let here = runner.facts().step;
-    assert_eq!(runner.past().history().len() as u64, here);
+    assert_eq!(runner.copy_of_run().history().len() as u64, here);
     assert!(act(&mut runner, "step").unwrap_err().contains("by-hand"));
     assert!(act(&mut runner, "break forget-vote").unwrap_err().contains("not-allowed"));
     act(&mut runner, "crash n1").unwrap();
-    assert!(runner.advance().is_err() && !runner.aims()[0].1);
+    assert!(runner.advance().is_err() && !runner.conditions()[0].1);
     assert!(runner.undo() && !runner.undo(), "no further than where he began");
     assert_eq!(runner.facts().step, here);
     act(&mut runner, "crash n2").unwrap();
-    assert!(runner.aims()[0].1);
+    assert!(runner.conditions()[0].1);
     runner.advance().unwrap();
     assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Answer, "Down: n2"));
-    assert!(runner.back() && runner.position().page == Page::Turn, "as he left it");
+    assert!(runner.back() && runner.position().page == Page::Exercise, "as he left it");
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn the_lessons_run_is_shown_if_the_conclusion_is_false_for_the_learners() {
     act(&mut runner, "crash n1").unwrap();
     act(&mut runner, "crash n2").unwrap();
     runner.advance().unwrap();
-    assert!(runner.is_elsewhere());
+    assert!(runner.shows_authors_solution());
     assert!(page_text(&runner).ends_with("\nDown: n2"), "{}", page_text(&runner));
     assert!(runner.facts().nodes[0].up);
     runner.advance().unwrap();
@@ -146,10 +146,10 @@ fn the_solution_plays_after_the_last_hint() {
         assert!(runner.hint() && page_text(&runner).ends_with(hint));
     }
     assert!(runner.hint());
-    assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Film(0), "n2 stops."));
+    assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Animation(0), "n2 stops."));
     runner.advance().unwrap();
     assert_eq!(runner.position().page, Page::Answer);
-    assert!(runner.back() && runner.back() && runner.position().page == Page::Turn);
+    assert!(runner.back() && runner.back() && runner.position().page == Page::Exercise);
     assert_eq!(runner.record().hints["turn"], 2);
 }
 
@@ -184,13 +184,13 @@ fn a_goal_counts_events_and_checks_what_to_avoid() {
         act(&mut runner, "fire n1 election").unwrap();
     }
     act(&mut runner, "restart n2").unwrap();
-    assert!(runner.turn().unwrap().attempt.spoiled && runner.advance().is_err());
+    assert!(runner.learner_run().unwrap().attempt.is_lost && runner.advance().is_err());
 }
 
 #[test]
 fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
     let golf = STORY.replace("par = 1", "par = 1\ngolf = true\nso.en = \"Why\"");
-    let begin = || Runner::new(Arc::new(Lesson::read(golf.as_bytes()).unwrap()), Language::En).unwrap();
+    let begin = || Runner::new(Arc::new(Lesson::parse(golf.as_bytes()).unwrap()), Language::En).unwrap();
     let mut runner = begin();
     runner.go_to(3);
     act(&mut runner, "fire n3 heartbeat").unwrap();
@@ -203,7 +203,7 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
         page_text(&runner)
     );
     assert!(runner.hint(), "the best way is an animation");
-    assert_eq!(runner.position().page, Page::Film(0));
+    assert_eq!(runner.position().page, Page::Animation(0));
     while runner.advance().is_ok() {}
     let mut again = begin();
     again.resume(&runner.record());
@@ -233,7 +233,7 @@ fn an_exam_question_says_when_its_picture_shows_a_bug() {
     for (name, has_bug) in [("raft-commit", true), ("raft-log-repair", false)] {
         // A focused lesson has no picture on that page.
         let file = synod::lesson::lesson(name).unwrap().file.text().replace("focused = true", "");
-        let lesson = Arc::new(Lesson::read(file.as_bytes()).unwrap());
+        let lesson = Arc::new(Lesson::parse(file.as_bytes()).unwrap());
         let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
         runner.go_to(lesson.tasks.len() - 1);
         while runner.position().page != Page::Exam {

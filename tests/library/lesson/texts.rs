@@ -9,7 +9,7 @@ use synod::model::Diagnostic;
 use toml::Spanned;
 
 fn read(source: &str) -> Result<Text, Diagnostic> {
-    Text::read(source, session("raft", &[]).grammar(), &[])
+    Text::parse(source, session("raft", &[]).grammar(), &[])
 }
 
 fn filled(source: &str, lines: &[&str]) -> Vec<Block> {
@@ -49,7 +49,8 @@ fn values_and_keys_are_substituted_and_never_parsed_as_markup() {
 fn claims_and_sources_are_listed_with_their_locations() {
     let source = "一 [[a|n1 {{ n1.current_term }}]] b [[src:pms]].";
     let text = read(source).unwrap();
-    let marks = text.marks.iter().map(|mark| (mark.id.as_str(), mark.is_source, &source[mark.at.clone()]));
+    let marks =
+        text.references.iter().map(|mark| (mark.id.as_str(), mark.is_source, &source[mark.at.clone()]));
     assert!(marks.eq([("a", false, "[[a|n1 {{ n1.current_term }}]]"), ("pms", true, "[[src:pms]]")]));
     assert_eq!(plain(&filled(source, &[])), ["一 n1 0 b."], "a source is behind a key");
 }
@@ -85,8 +86,8 @@ fn complex_markdown_is_rejected_with_its_location() {
         ("a \u{e000}", "lesson.private-letter", 3),
         ("{{ nodes|tojson }}", "error.filter", 10),
     ] {
-        let trouble = read(source).unwrap_err();
-        assert_eq!((&*trouble.what.key, trouble.column), (key, Some(column)), "{source}");
+        let error = read(source).unwrap_err();
+        assert_eq!((&*error.message.key, error.column), (key, Some(column)), "{source}");
     }
     assert!(read(&"a".repeat(8_001)).is_err());
 }
@@ -120,9 +121,9 @@ fn lines_and_columns_count_characters_from_one() {
     let file = LessonFile::new(long.clone());
     assert_eq!(file.position(long.find('@').unwrap()), (2, 10_001));
     assert_eq!(file.position(usize::MAX), (3, 4));
-    assert_eq!(file.around(2, 10_001, 2), Some(("二a@三".into(), 3)));
-    assert_eq!(file.around(2, 1, 1), Some(("二".into(), 1)));
-    assert_eq!(file.around(1, 1, 9), Some(("一".into(), 1)));
+    assert_eq!(file.excerpt_around(2, 10_001, 2), Some(("二a@三".into(), 3)));
+    assert_eq!(file.excerpt_around(2, 1, 1), Some(("二".into(), 1)));
+    assert_eq!(file.excerpt_around(1, 1, 9), Some(("一".into(), 1)));
 }
 
 #[test]

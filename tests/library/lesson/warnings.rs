@@ -15,8 +15,8 @@ fn lesson(keys: &str, language: &str, text: &str) -> String {
 }
 
 fn warnings(source: &str) -> Vec<(String, usize)> {
-    let warnings = check::warnings(&Arc::new(Lesson::read(source.as_bytes()).unwrap()));
-    warnings.into_iter().map(|warning| (warning.trouble.what.key.into_owned(), warning.line)).collect()
+    let warnings = check::warnings(&Arc::new(Lesson::parse(source.as_bytes()).unwrap()));
+    warnings.into_iter().map(|warning| (warning.diagnostic.message.key.into_owned(), warning.line)).collect()
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn a_text_about_an_absent_part_gets_a_warning_and_no_error() {
     ] {
         let source = lesson(keys, language, text);
         assert_eq!(warnings(&source), [(format!("unshown.{part}"), line_of(&source, text))], "{text}");
-        assert_eq!(check::read(source.as_bytes(), 0).1.faults.len(), 0, "{text}");
+        assert_eq!(check::check_file(source.as_bytes(), 0).1.problems.len(), 0, "{text}");
     }
 }
 

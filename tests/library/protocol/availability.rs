@@ -3,7 +3,7 @@
 
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
-use synod::session::{Session, Stop};
+use synod::session::{CommandError, Session};
 
 /// Evaluates an expression in a new cluster; `Ok` if it holds.
 fn expect(name: &str, expression: &str) -> Result<(), String> {
@@ -11,8 +11,8 @@ fn expect(name: &str, expression: &str) -> Result<(), String> {
     let words = Language::En.catalog();
     let done = session.read(&format!("expect {expression}"), &mut |_| {});
     done.map(|_| ()).map_err(|stop| match stop {
-        Stop::Trouble(trouble) => words.format(&trouble.what),
-        Stop::False(failed_expectation) => words.format(&failed_expectation.what),
+        CommandError::Invalid(error) => words.format(&error.message),
+        CommandError::ExpectationFailed(failed_expectation) => words.format(&failed_expectation.message),
     })
 }
 

@@ -20,7 +20,8 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::{self, Setup};
 use synod::model::{
-    Activity, AdminCommand, Answer, Datum, Event, Groups, Link, NodeId, NodeSet, Request, TimeRange,
+    Activity, AdminCommand, Datum, Event, Link, NodeId, NodeSet, PartitionGroups, Request, RequestStatus,
+    TimeRange,
 };
 use synod::session::Session;
 use synod::sim::Simulation;
@@ -109,7 +110,7 @@ impl Run {
             setup.set("option", pick(choices, draw >> (place + 1)).unwrap()).unwrap();
         }
         // A node that is unaware of its removal disrupts the others forever, unless it uses PreVote (§4.2.3, §9.6).
-        if setup.config.number(&synod::protocol::raft::SIZE).is_some() {
+        if setup.config.option_number(&synod::protocol::raft::INITIAL_MEMBERS).is_some() {
             setup.set("option", "prevote=on").unwrap();
         }
         let sim = setup.start().unwrap();
@@ -117,17 +118,18 @@ impl Run {
     }
 
     fn nodes(&self) -> Vec<NodeId> {
-        self.setup.config.all().collect()
+        self.setup.config.node_ids().collect()
     }
 
     fn leaders(&self) -> Vec<NodeId> {
-        let leads = |id: &NodeId| self.sim.node(*id).up && self.sim.node(*id).status.doing == Activity::Leads;
+        let leads =
+            |id: &NodeId| self.sim.node(*id).up && self.sim.node(*id).status.activity == Activity::Leading;
         self.nodes().into_iter().filter(leads).collect()
     }
 
     /// Performs the next event of the schedule.
     fn go(&mut self) -> bool {
-        let Some((event, time)) = self.sim.next() else { return false };
+        let Some((event, time)) = self.sim.next_event() else { return false };
         self.sim.apply(&event, time).unwrap();
         self.events.push(None);
         true
@@ -152,8 +154,8 @@ impl Run {
     }
 
     fn again(&mut self, number: u64, node: NodeId) {
-        let writes = self.sim.clients().get(number - 1).is_some_and(|request| request.mode.is_none());
-        self.asked += u64::from(self.act(Event::Again(number, node)) && writes);
+        let writes = self.sim.clients().get(number - 1).is_some_and(|request| request.read_mode.is_none());
+        self.asked += u64::from(self.act(Event::Retry(number, node)) && writes);
     }
 
     fn write(&mut self, number: u16) {
@@ -183,10 +185,10 @@ impl Run {
     }
 
     fn play(&mut self, (what, number): Move) {
-        let flights = self.sim.flights();
+        let flights = self.sim.messages_in_flight();
         let message = |held| {
             let fits: Vec<_> = flights.iter().filter(|flight| flight.held == held).collect();
-            pick(&fits, number).map(|flight| flight.letter.id())
+            pick(&fits, number).map(|flight| flight.message.id())
         };
         let nodes = self.nodes();
         let node = pick(&nodes, number).unwrap();
@@ -214,16 +216,16 @@ impl Run {
                 let (left, right): (Vec<NodeId>, Vec<NodeId>) =
                     nodes.into_iter().partition(|node| (number >> node.index()) & 1 == 0);
                 let groups = [left, right].into_iter().filter(|group| !group.is_empty());
-                Some(Event::Partition(Groups(groups.map(NodeSet::from_iter).collect())))
+                Some(Event::Partition(PartitionGroups(groups.map(NodeSet::from_iter).collect())))
             }
             "heal" => Some(Event::Heal(None)),
             "timers" => {
                 let span = TimeRange(100 + u64::from(number % 400), 600);
-                Some(Event::Timeouts(node, (!number.is_multiple_of(3)).then_some(span)))
+                Some(Event::SetTimeouts(node, (!number.is_multiple_of(3)).then_some(span)))
             }
-            "compact" => Some(Event::Order(node, AdminCommand::Compact)),
+            "compact" => Some(Event::Admin(node, AdminCommand::Compact)),
             "transfer" => pick(&self.leaders(), number / 8)
-                .map(|leader| Event::Order(leader, AdminCommand::Transfer(node))),
+                .map(|leader| Event::Admin(leader, AdminCommand::TransferLeadership(node))),
             "members" if self.setup.config.nodes > 3 => self.members(number),
             _ => {
                 self.go();
@@ -239,8 +241,8 @@ impl Run {
         for node in self.nodes() {
             let _ = self.act(Event::Restart(node)) || self.act(Event::Resume(node));
         }
-        for flight in self.sim.flights().iter().filter(|flight| flight.held) {
-            self.act(Event::Release(flight.letter.id()));
+        for flight in self.sim.messages_in_flight().iter().filter(|flight| flight.held) {
+            self.act(Event::Release(flight.message.id()));
         }
         let (start, mut next, mut turn) = (self.sim.time(), self.sim.time(), 0);
         // A node that has missed an update catches up by the next request at the latest.
@@ -256,13 +258,13 @@ impl Run {
                 (next, turn) = (time + AGAIN, turn + 1);
                 let nodes = self.nodes();
                 for (number, request) in self.open() {
-                    if !matches!(request.answer, Answer::Nothing) {
+                    if !matches!(request.status, RequestStatus::Pending) {
                         self.again(number, nodes[(number as usize + turn) % nodes.len()]);
                     }
                 }
             }
             if !self.go() && !self.is_over() {
-                if self.open().iter().all(|(_, request)| matches!(request.answer, Answer::Nothing)) {
+                if self.open().iter().all(|(_, request)| matches!(request.status, RequestStatus::Pending)) {
                     return Err(format!("nothing happens any more, and {}", self.what_is_left()));
                 }
                 next = time;
@@ -291,7 +293,7 @@ impl Run {
             _ => true,
         };
         // Witnesses have no store.
-        let witnesses = self.setup.config.number(&synod::protocol::raft::WITNESSES).unwrap_or(0);
+        let witnesses = self.setup.config.option_number(&synod::protocol::raft::WITNESSES).unwrap_or(0);
         let witnesses = if self.contract.protocol == "raft" { witnesses as usize } else { 0 };
         let full = self.nodes().len() - witnesses;
         let all = self.nodes().into_iter().take(full).filter(is_member);
@@ -323,10 +325,10 @@ impl Run {
         for key in ["x", "y"] {
             let of_key = |request: &&&Request| request.command.split('+').next() == Some(key);
             let answer = |request: &&'_ &'_ Request| {
-                Some((request.reply()?.when.step, count(&request.reply()?.done.held)))
+                Some((request.reply()?.received_at.step, count(&request.reply()?.result.value)))
             };
             let all: Vec<&&Request> = requests.iter().filter(of_key).collect();
-            let writes = all.iter().filter(|request| request.mode.is_none());
+            let writes = all.iter().filter(|request| request.read_mode.is_none());
             let mut answers = BTreeSet::new();
             for (_, value) in writes.clone().filter_map(answer) {
                 if !answers.insert(value) {
@@ -334,9 +336,9 @@ impl Run {
                 }
             }
             for (place, late) in all.iter().enumerate().filter(|(_, request)| request.reply().is_some()) {
-                let seen = late.reply().map_or(0, |told| count(&told.done.held));
-                let before = all.iter().filter(|early| self.contract.one_order || early.mode.is_none());
-                let before = before.filter_map(answer).filter(|(when, _)| *when < late.asked.step);
+                let seen = late.reply().map_or(0, |told| count(&told.result.value));
+                let before = all.iter().filter(|early| self.contract.one_order || early.read_mode.is_none());
+                let before = before.filter_map(answer).filter(|(when, _)| *when < late.made_at.step);
                 if let Some((when, value)) =
                     before.max_by_key(|(_, value)| *value).filter(|(_, value)| *value > seen)
                 {
@@ -358,7 +360,7 @@ impl Run {
 
     /// Whether a retried write is executed once.
     fn is_once(&self) -> bool {
-        self.contract.protocol != "raft" || self.setup.config.is(&synod::protocol::raft::SERIALS, "on")
+        self.contract.protocol != "raft" || self.setup.config.option_is(&synod::protocol::raft::SERIALS, "on")
     }
 
     /// Money is neither created nor lost, and confirmed transfers were executed.
@@ -383,7 +385,9 @@ impl Run {
         for event in &self.events {
             let _ = match event {
                 None => session.read("step", &mut |_| {}).map(drop).map_err(|stop| format!("{stop:?}")),
-                Some(event) => session.act(event, &mut |_| {}).map(drop).map_err(|stop| format!("{stop:?}")),
+                Some(event) => {
+                    session.apply(event, &mut |_| {}).map(drop).map_err(|stop| format!("{stop:?}"))
+                }
             };
         }
         session.script()
@@ -392,10 +396,10 @@ impl Run {
 
 /// Whether a client has a final answer: success, an aborted transaction, or an impossible membership change.
 fn is_served(request: &Request) -> bool {
-    let is_last_word = match &request.answer {
-        Answer::Told(_) => true,
-        Answer::Refused(reason) => {
-            reason.as_ref().is_some_and(|it| it.value("answer").to_string() == "abort")
+    let is_last_word = match &request.status {
+        RequestStatus::Acknowledged(_) => true,
+        RequestStatus::Refused(reason) => {
+            reason.as_ref().is_some_and(|it| it.argument("answer").to_string() == "abort")
         }
         _ => false,
     };
@@ -403,14 +407,16 @@ fn is_served(request: &Request) -> bool {
 }
 
 fn told(number: u64, request: &Request) -> String {
-    let answer = match &request.answer {
-        Answer::Told(told) => format!("told {} at event {}", told.done.held, told.when.step),
-        Answer::Refused(reason) => {
+    let answer = match &request.status {
+        RequestStatus::Acknowledged(told) => {
+            format!("told {} at event {}", told.result.value, told.received_at.step)
+        }
+        RequestStatus::Refused(reason) => {
             format!("refused: {}", reason.as_ref().map_or("", |reason| reason.rule.name))
         }
         other => format!("{other:?}"),
     };
-    let (mode, asked) = (request.mode.unwrap_or("write"), request.asked.step);
+    let (mode, asked) = (request.read_mode.unwrap_or("write"), request.made_at.step);
     format!("{number}: {} {mode} {} asked at event {asked}, {answer}", request.node, request.command)
 }
 

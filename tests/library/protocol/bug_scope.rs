@@ -4,7 +4,7 @@
 //! node must have reached a changed line, so no check above that line was skipped. If both nodes send the same, the
 //! one with the bug must also have run the lines below. The runs are the bug's transcript and random continuations.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel, sample};
 use crate::protocol::pseudocode::{random_event, transcript_runs};
 use crate::protocol::transcripts::folder;
@@ -23,13 +23,13 @@ const EXITS: [&str; 7] = ["deny", "reject", "ignore", "stop", "wait", "refuse", 
 fn take(from: &dyn Simulation, event: &Event, bug: &'static InjectedBug, on: bool) -> Option<(Step, String)> {
     let mut sim = from.fork();
     if !on {
-        sim.apply(&Event::Mend(bug), from.time()).ok()?;
+        sim.apply(&Event::FixBug(bug), from.time()).ok()?;
     }
     let step = sim.apply(event, from.time()).ok()?;
     let node = sim.node(step.node?);
     let fields: Vec<String> =
         from.profile().fields.iter().map(|it| node.read(it.whole()).to_string()).collect();
-    let observed = format!("{fields:?} {:?} {:?} {:?}", node.timers, step.told, sent(&step));
+    let observed = format!("{fields:?} {:?} {:?} {:?}", node.timers, step.acknowledged, sent(&step));
     Some((step, observed))
 }
 
@@ -37,7 +37,7 @@ fn sent(step: &Step) -> Vec<String> {
     let fields = |message: &dyn AnyEnvelope| {
         message.fields().iter().map(|(_, value)| value.to_string()).collect::<Vec<_>>()
     };
-    step.sent.iter().map(|it| format!("{} {} {:?}", it.to(), it.kind().line, fields(&**it))).collect()
+    step.sent.iter().map(|it| format!("{} {} {:?}", it.to(), it.kind().script_name, fields(&**it))).collect()
 }
 
 /// Whether the bug changes this step. An error says how it changes more than its lines.
@@ -102,20 +102,20 @@ fn explore(
     }
     let path = session.history().path(session.history().cursor());
     let (mut changed, mut faults) = (0, BTreeSet::new());
-    let mut check = |session: &Session, event: &Event| match compare(session.present(), event, bug) {
+    let mut check = |session: &Session, event: &Event| match compare(session.cluster(), event, bug) {
         Ok(acts) => changed += usize::from(acts),
         Err(fault) => drop(faults.insert(fault)),
     };
     for pair in [&[0], &path[..]].concat().windows(2).filter(|pair| pair[0] != pair[1]) {
-        check(&session.past(pair[0]), &session.history().moment(pair[1]).unwrap().event);
+        check(&session.copy_until(pair[0]), &session.history().moment(pair[1]).unwrap().event);
     }
     for seed in 0..runs {
-        let mut numbers = Numbers(seed);
-        let mut run = session.past(numbers.pick(&path).unwrap());
+        let mut rng = Rng(seed);
+        let mut run = session.copy_until(rng.pick(&path).unwrap());
         for _ in 0..60 {
-            let Some(event) = random_event(&run, &mut numbers) else { continue };
+            let Some(event) = random_event(&run, &mut rng) else { continue };
             check(&run, &event);
-            let _ = run.act(&event, &mut |_| {});
+            let _ = run.apply(&event, &mut |_| {});
         }
     }
     (changed, faults)

@@ -8,8 +8,8 @@ use synod::catalog::{PROTOCOLS, Setup, protocol};
 
 use synod::i18n::MessageCatalog;
 use synod::model::Profile;
-use synod::search::{self, Bounds, Search, Verdict};
-use synod::session::{Outcome, Session, Stop};
+use synod::search::{self, Bounds, DeadEndVerdict, Search};
+use synod::session::{CommandError, Outcome, Session};
 use synod::sim::parse;
 
 /// The result of a transcript.
@@ -40,22 +40,22 @@ fn runs(protocol: &str, name: &str) -> Vec<Vec<String>> {
 /// The verdict of the search behind `show dead-end`. An outage is only said to block progress `within the bounds`,
 /// unless it has cost the cluster its majority.
 fn verdict(session: &Session) -> &'static str {
-    let bounds = Bounds { states: Some(200_000), ..search::dead_end_bounds_from(session.present()) };
-    let mut search = Search::dead_end(session.present(), &bounds, 1).unwrap();
+    let bounds = Bounds { states: Some(200_000), ..search::dead_end_bounds_from(session.cluster()) };
+    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     let report = search.report();
-    let answer = report.answer(&MessageCatalog::bare(""));
+    let answer = report.answer(&MessageCatalog::from_entries(""));
     let has_key = |key: &str| answer.starts_with(&format!("search.{key}"));
     match &report.verdict {
-        Verdict::Alive(events) if events.is_empty() && has_key("reached") => "reached",
-        Verdict::Alive(events) if !events.is_empty() && has_key("alive") => "alive",
-        Verdict::Dead if has_key("dead") => "dead",
-        Verdict::Stuck(_) if has_key("stuck") => "stuck",
-        Verdict::Stuck(_) if has_key("no-progress") => "stuck within the bounds",
-        Verdict::Closed(_) if has_key("closed") => "closed",
-        Verdict::Closed(_) if has_key("no-progress") => "closed within the bounds",
-        Verdict::Idle if has_key("idle") => "idle",
-        Verdict::Unknown if has_key("unknown") => "unknown",
+        DeadEndVerdict::Alive(events) if events.is_empty() && has_key("reached") => "reached",
+        DeadEndVerdict::Alive(events) if !events.is_empty() && has_key("alive") => "alive",
+        DeadEndVerdict::Dead if has_key("dead") => "dead",
+        DeadEndVerdict::StuckDuringOutage(_) if has_key("stuck") => "stuck",
+        DeadEndVerdict::StuckDuringOutage(_) if has_key("no-progress") => "stuck within the bounds",
+        DeadEndVerdict::UnavailableDuringOutage(_) if has_key("closed") => "closed",
+        DeadEndVerdict::UnavailableDuringOutage(_) if has_key("no-progress") => "closed within the bounds",
+        DeadEndVerdict::Idle if has_key("idle") => "idle",
+        DeadEndVerdict::Unknown if has_key("unknown") => "unknown",
         verdict => panic!("{verdict:?} is reported as {answer}"),
     }
 }
@@ -73,17 +73,19 @@ const DEAD_ENDS: [(&str, &str); 6] = [
 /// Runs the commands for one cluster, skipping those that are impossible without the bug.
 fn proof(entry: &str, lines: &[String]) -> Proof {
     let mut setup = Setup::new(protocol(entry).unwrap());
-    setup.take(&parse::parse_cluster(&lines[0]).unwrap().unwrap()).unwrap();
+    setup.apply_command(&parse::parse_cluster(&lines[0]).unwrap().unwrap()).unwrap();
     let mut session = Session::new(setup).unwrap();
     let mut proof = Proof::default();
     for line in &lines[1..] {
         // Later `show` commands change nothing.
         proof.as_expected |= !line.starts_with("show ");
-        match session.read(line, &mut |step| proof.broken.extend(step.broke.iter().map(|it| it.guarantee))) {
+        match session
+            .read(line, &mut |step| proof.broken.extend(step.violations.iter().map(|it| it.guarantee)))
+        {
             Ok(Outcome::Show(Some(pane))) if pane.text == "dead-end" => {
                 proof.verdicts.push(verdict(&session))
             }
-            Err(Stop::False(_)) => proof.as_expected = false,
+            Err(CommandError::ExpectationFailed(_)) => proof.as_expected = false,
             _ => {}
         }
     }
@@ -181,8 +183,8 @@ fn no_bug_acts_before_the_first_step() {
             fixed.run(command, &mut |_| {}).unwrap();
 
             assert_eq!(
-                fixed.history().present().fingerprint(),
-                correct.history().present().fingerprint(),
+                fixed.history().cluster().fingerprint(),
+                correct.history().cluster().fingerprint(),
                 "{}",
                 bug.name
             );

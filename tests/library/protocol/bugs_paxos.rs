@@ -1,7 +1,7 @@
 //! Injected Paxos bugs on random schedules: none panics, and each can be replayed. Their transcripts show which
 //! guarantee they violate.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, sample};
 use synod::catalog::{self, Setup};
 use synod::model::{BugEffect, Event, MinimalCounterexample, NodeId, Profile};
@@ -20,14 +20,14 @@ fn profile() -> &'static Profile {
 fn session(line: &str) -> Session {
     let cluster = parse::parse_cluster(line).unwrap().unwrap();
     let mut setup = Setup::new(catalog::protocol("paxos").unwrap());
-    setup.take(&cluster).unwrap();
+    setup.apply_command(&cluster).unwrap();
     Session::new(setup).unwrap()
 }
 
 fn violations(session: &Session) -> Vec<(&'static str, u64)> {
     session
-        .present()
-        .ledger()
+        .cluster()
+        .safety()
         .violations
         .iter()
         .map(|violation| (violation.guarantee, violation.step))
@@ -35,39 +35,39 @@ fn violations(session: &Session) -> Vec<(&'static str, u64)> {
 }
 
 /// A random event, most often a delivery. `switches` also enables and disables bugs.
-fn event(session: &Session, numbers: &mut Numbers, switches: bool) -> Option<Event> {
-    let enabled = session.present().enabled();
+fn event(session: &Session, rng: &mut Rng, switches: bool) -> Option<Event> {
+    let enabled = session.cluster().enabled_events();
     let mut some = |wanted: fn(&Event) -> bool| {
         let events: Vec<Event> = enabled.iter().filter(|event| wanted(event)).cloned().collect();
-        numbers.pick(&events)
+        rng.pick(&events)
     };
     let arrival = some(|event| matches!(event, Event::Deliver(_) | Event::Drop(_)));
-    let timer = some(|event| matches!(event, Event::Fire(..)));
+    let timer = some(|event| matches!(event, Event::Timeout(..)));
     let up = some(|event| matches!(event, Event::Restart(_)));
     let down = some(|event| matches!(event, Event::Crash(_)));
     let message = match &arrival {
         Some(Event::Deliver(id) | Event::Drop(id)) => Some(*id),
         _ => None,
     };
-    let node = NodeId::new(1 + numbers.below(session.setup().config.nodes.into()) as u8).unwrap();
+    let node = NodeId::new(1 + rng.below(session.setup().config.nodes.into()) as u8).unwrap();
     let bugs: Vec<_> = profile().bugs().collect();
-    let bug = numbers.pick(&bugs).unwrap();
-    match numbers.below(64) {
-        0..48 => arrival.or_else(|| Some(Event::Request(node, ["X", "Y", "Z"][numbers.below(3)].into()))),
+    let bug = rng.pick(&bugs).unwrap();
+    match rng.below(64) {
+        0..48 => arrival.or_else(|| Some(Event::Request(node, ["X", "Y", "Z"][rng.below(3)].into()))),
         48..53 => timer,
-        53..56 => Some(Event::Request(node, ["X", "Y", "Z"][numbers.below(3)].into())),
+        53..56 => Some(Event::Request(node, ["X", "Y", "Z"][rng.below(3)].into())),
         56 => message.map(Event::Drop),
         57 => message.map(Event::Duplicate),
         58 => down,
         59..62 => up,
-        62 if switches => Some(Event::Break(bug)),
-        63 if switches => Some(Event::Mend(bug)),
+        62 if switches => Some(Event::InjectBug(bug)),
+        63 if switches => Some(Event::FixBug(bug)),
         _ => None,
     }
 }
 
 fn run(line: &str, seed: u64, switches: bool) -> Session {
-    let (mut session, mut numbers) = (session(line), Numbers(seed));
+    let (mut session, mut numbers) = (session(line), Rng(seed));
     if seed % 3 == 2 && session.setup().config.nodes >= 3 {
         for plant in ["plant n1 promised=2.n3 accepted=1.n1:X", "plant n2 accepted=2.n3:Y"] {
             session.read(plant, &mut |_| {}).unwrap();
@@ -76,7 +76,7 @@ fn run(line: &str, seed: u64, switches: bool) -> Session {
     for _ in 0..MOVES {
         if let Some(event) = event(&session, &mut numbers, switches) {
             // Some events are refused, such as a request to a node that is down.
-            let _ = session.act(&event, &mut |_| {});
+            let _ = session.apply(&event, &mut |_| {});
         }
     }
     session
@@ -89,7 +89,7 @@ fn replays(run: &Session, line: &str) {
     for line in script.lines().skip(1) {
         again.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("`{line}`: {stop:?}\n{script}"));
     }
-    assert_eq!(run.present().fingerprint(), again.present().fingerprint(), "{line}");
+    assert_eq!(run.cluster().fingerprint(), again.cluster().fingerprint(), "{line}");
     assert_eq!(violations(run), violations(&again), "{line}");
     let traces = [run, &again].map(|run| trace::trace(run.history(), run.history().cursor()));
     assert_eq!(traces[0], traces[1], "{line}");
@@ -100,7 +100,7 @@ fn replays(run: &Session, line: &str) {
 fn no_bug_panics_or_replays_differently() {
     for bug in sample(profile().bugs(), 2) {
         let name = bug.name;
-        let only_ends = |row: &MinimalCounterexample| matches!(row.damage, BugEffect::DeadEnd(_));
+        let only_ends = |row: &MinimalCounterexample| matches!(row.effect, BugEffect::DeadEnd(_));
         for seed in 0..by_tier(1, SEEDS) {
             let nodes = 3 + seed % 3;
             let option = ["", " option=accepted_to=everyone", " option=refusals=off"][seed as usize % 3];
@@ -131,7 +131,7 @@ fn the_correct_protocol_is_safe_when_acceptors_notify_every_node() {
         let line = format!("cluster paxos nodes={} seed={seed} option=accepted_to=everyone", 3 + seed % 3);
         let run = run(&line, seed, false);
         assert_eq!(violations(&run), [], "{line}");
-        useful += u64::from(synod::protocol::paxos::ballots(&run.facts().ledger).decided.len() == 1);
+        useful += u64::from(synod::protocol::paxos::paxos_record(&run.facts().safety).decided.len() == 1);
         replays(&run, &line);
     }
     assert!(useful > 2 * SEEDS, "only {useful} of {} announce a value", 4 * SEEDS);

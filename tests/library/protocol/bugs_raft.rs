@@ -31,13 +31,13 @@ fn pick<T: Clone>(of: &[T], number: u16) -> Option<T> {
 
 /// The event for such a choice: five of eight are deliveries.
 fn event(session: &Session, (what, number): (u8, u16), asked: usize, forces: bool) -> Option<Event> {
-    let enabled = session.present().enabled();
+    let enabled = session.cluster().enabled_events();
     let of = |wanted: fn(&Event) -> bool| {
         let fitting: Vec<Event> = enabled.iter().filter(|event| wanted(event)).cloned().collect();
         pick(&fitting, number)
     };
-    let message = || pick(&session.present().flights(), number).map(|flight| flight.letter.id());
-    let fire = || of(|event| matches!(event, Event::Fire(..)));
+    let message = || pick(&session.cluster().messages_in_flight(), number).map(|flight| flight.message.id());
+    let fire = || of(|event| matches!(event, Event::Timeout(..)));
     match what % 32 {
         0..20 => of(|event| matches!(event, Event::Deliver(_) | Event::Drop(_))).or_else(fire),
         20..23 => fire(),
@@ -53,7 +53,7 @@ fn event(session: &Session, (what, number): (u8, u16), asked: usize, forces: boo
         30 if forces && number % 4 == 0 => {
             let down = session.facts().down();
             let one = pick(&down.iter().collect::<Vec<_>>(), number / 4)?;
-            Some(Event::Order(one, AdminCommand::Force([one].into_iter().collect())))
+            Some(Event::Admin(one, AdminCommand::ForceMembers([one].into_iter().collect())))
         }
         _ => of(|event| matches!(event, Event::Restart(_))),
     }
@@ -74,7 +74,7 @@ fn a_log_that_doubles_with_every_message_reaches_a_limit() {
 fn play(session: &mut Session, moves: &[(u8, u16)], forces: bool) {
     for (asked, what) in moves.iter().enumerate() {
         if let Some(event) = event(session, *what, asked, forces) {
-            let _ = session.act(&event, &mut |_| {});
+            let _ = session.apply(&event, &mut |_| {});
         }
     }
 }
@@ -101,9 +101,9 @@ fn broken_by(cluster: &[(&str, &str)]) -> BTreeSet<&'static str> {
         let again = reread(&session.script(), cluster);
         let (one, two) = (session.history(), again.history());
         prop_assert_eq!(one.len(), two.len());
-        prop_assert_eq!(session.present().fingerprint(), again.present().fingerprint());
+        prop_assert_eq!(session.cluster().fingerprint(), again.cluster().fingerprint());
         prop_assert_eq!(trace::trace(one, one.cursor()), trace::trace(two, two.cursor()));
-        let violations = &session.present().ledger().violations;
+        let violations = &session.cluster().safety().violations;
         found.borrow_mut().extend(violations.iter().map(|violation| violation.guarantee));
         Ok(())
     });
@@ -150,7 +150,7 @@ fn without_an_injected_bug_the_same_schedules_break_nothing_and_make_progress() 
     assert_eq!(broken_by(&[("nodes", "5"), ("option", "batch=1")]), BTreeSet::new());
     let mut session = session("raft", &[]);
     session.read("run until committed|length == 0 and leaders|length == 1", &mut |_| {}).unwrap();
-    assert!(session.present().facts().leaders().all(|node| node.field("role") == Some("leader".into())));
+    assert!(session.cluster().facts().leaders().all(|node| node.field("role") == Some("leader".into())));
 }
 
 #[test]
@@ -169,7 +169,7 @@ fn the_schedule_names_a_node_if_an_injected_bug_leaves_the_choice() {
     session.read("run until leaders|length > 0 within 20", &mut |_| {}).unwrap();
     session.read("step 40", &mut |_| {}).unwrap();
     let again = reread(&session.script(), &[("break", "random-leader")]);
-    assert_eq!(session.present().fingerprint(), again.present().fingerprint());
+    assert_eq!(session.cluster().fingerprint(), again.cluster().fingerprint());
 }
 
 /// Tries every run in which all messages arrive, one client writes, and no timer fires.
@@ -184,10 +184,10 @@ fn a_transfer_fails_only_if_the_leader_keeps_serving() {
         }
         let mut bounds = search::default_bounds(session.setup().profile());
         for (name, value) in [("requests", "1"), ("timeouts", "0"), ("drops", "0")] {
-            search::set(&mut bounds, name, value).unwrap();
+            search::set_bound(&mut bounds, name, value).unwrap();
         }
         let until = "leaders == [] and messages == []";
-        let mut search = Search::new(session.present(), until, &bounds, 2).unwrap();
+        let mut search = Search::new(session.cluster(), until, &bounds, 2).unwrap();
         while search.progress().end.is_none() {
             search.advance(100_000).unwrap();
         }

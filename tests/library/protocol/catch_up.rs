@@ -10,9 +10,11 @@ fn catch_up_messages(session: &mut Session, lines: &[&str]) -> u64 {
     for line in lines {
         session
             .read(line, &mut |step| {
-                let is_answer = step.letter.as_ref().is_some_and(|message| message.kind().line == "learn");
+                let is_answer =
+                    step.message.as_ref().is_some_and(|message| message.kind().script_name == "learn");
                 count +=
-                    step.sent.iter().filter(|sent| is_answer || sent.kind().line == "learn").count() as u64;
+                    step.sent.iter().filter(|sent| is_answer || sent.kind().script_name == "learn").count()
+                        as u64;
             })
             .unwrap();
     }
@@ -72,7 +74,7 @@ fn a_run_in_format_4_replays_with_all_its_messages() {
     let mut session = after_restart("format=4", 20);
     catch_up_messages(&mut session, &["write n1 x=0", "run 200ms"]);
     // As counted by synod 0.7.0.
-    assert_eq!(session.facts().sent, 444);
+    assert_eq!(session.facts().sent_count, 444);
 }
 
 /// How often each slot is sent to n3, which returns over a link with this latency and gets no request.
@@ -92,7 +94,7 @@ fn copies_after_heartbeats(latency: &str, more_lines: &[&str]) -> Vec<usize> {
     }
     assert!(applied_by_n3(&session) >= MISSED as u64);
 
-    sent.retain(|message| message.to().number() == 3 && message.kind().line == "decide");
+    sent.retain(|message| message.to().number() == 3 && message.kind().script_name == "decide");
     let copies = |slot: u64| sent.iter().filter(|message| message.field("slot") == Some(slot.into())).count();
     (1..=MISSED as u64).map(copies).collect()
 }

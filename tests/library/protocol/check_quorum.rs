@@ -1,11 +1,11 @@
 //! What CheckQuorum does about a leader that can send but not receive, alone and with PreVote.
 
-use crate::common::sessions::played;
+use crate::common::sessions::session_from_script;
 
 /// Asserts a condition after n1 has been elected, and has then received nothing for three seconds.
 fn assert_after_fault(options: &str, condition: &str) {
     let fault = "fire n1 election\nsettle\ncut n2>n1\ncut n3>n1\nrun 3s";
-    played(&format!("cluster raft nodes=3 seed=1 {options}\n{fault}\nexpect {condition}\n"));
+    session_from_script(&format!("cluster raft nodes=3 seed=1 {options}\n{fault}\nexpect {condition}\n"));
 }
 
 #[test]

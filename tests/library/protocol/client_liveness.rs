@@ -8,7 +8,7 @@ use proptest::prelude::ProptestConfig;
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 use synod::catalog::PROTOCOLS;
-use synod::model::{Answer, Event, NodeId, Profile};
+use synod::model::{Event, NodeId, Profile, RequestStatus};
 use synod::session::Session;
 
 const SEEDS: u8 = by_tier(1, 12);
@@ -20,10 +20,10 @@ const STEP: u64 = 200;
 
 /// Each choice of each option, except for equal timeouts, which show that elections can fail forever.
 fn settings(profile: &'static Profile) -> Vec<Vec<(&'static str, String)>> {
-    let words = profile.choices.iter().flat_map(|choice| {
-        let numbers = choice.numbers.then_some(if choice.name == "members" { "3" } else { "1" });
-        let all = choice.words.iter().copied().chain(numbers);
-        all.filter(|word| ![choice.usual, "equal"].contains(word))
+    let words = profile.options.iter().flat_map(|choice| {
+        let numbers = choice.accepts_number.then_some(if choice.name == "members" { "3" } else { "1" });
+        let all = choice.keywords.iter().copied().chain(numbers);
+        all.filter(|word| ![choice.default_value, "equal"].contains(word))
             .map(|word| ("option", format!("{}={word}", choice.name)))
     });
     let mut all: Vec<Vec<(&str, String)>> = words.map(|option| vec![option]).collect();
@@ -34,7 +34,8 @@ fn settings(profile: &'static Profile) -> Vec<Vec<(&'static str, String)>> {
 /// The waiting clients, as the program reports them.
 fn waiting(session: &Session) -> Vec<String> {
     let facts = session.facts();
-    let waits = facts.clients.newest().filter(|(_, request)| matches!(request.answer, Answer::Nothing));
+    let waits =
+        facts.clients.newest_first().filter(|(_, request)| matches!(request.status, RequestStatus::Pending));
     waits
         .map(|(number, request)| format!("{}: {} at {}", number + 1, request.command, request.node))
         .collect()
@@ -45,7 +46,7 @@ fn play(session: &mut Session, seed: u8) {
     let rng = TestRng::from_seed(RngAlgorithm::XorShift, &[seed; 16]);
     let mut runner = TestRunner::new_with_rng(ProptestConfig::default(), rng);
     let moves = schedule_with_admin_commands().new_tree(&mut runner).unwrap().current();
-    let (reads, nodes) = (session.setup().profile().reads, session.setup().config.nodes);
+    let (reads, nodes) = (session.setup().profile().read_modes, session.setup().config.nodes);
     for (asked, what) in moves.iter().enumerate() {
         let read = asked / READS;
         let event = if asked % READS == 0 && !reads.is_empty() {
@@ -55,7 +56,7 @@ fn play(session: &mut Session, seed: u8) {
             event_of(session, *what, asked)
         };
         // Some events are refused, such as a request to a node that is down.
-        event.into_iter().for_each(|event| drop(session.act(&event, &mut |_| {})));
+        event.into_iter().for_each(|event| drop(session.apply(&event, &mut |_| {})));
     }
     session.read("heal", &mut |_| {}).unwrap();
     for node in session.facts().down().iter() {

@@ -9,7 +9,7 @@ use std::time::Instant;
 use synod::catalog::{PROTOCOLS, Setup, protocol};
 
 use synod::model::{BugEffect, Event, MinimalCounterexample, NodeId, Profile};
-use synod::search::{self, Bounds, Grain, Search, SearchEnd, SearchProgress, Verdict};
+use synod::search::{self, Bounds, DeadEndVerdict, Granularity, Search, SearchEnd, SearchProgress};
 use synod::session::Session;
 use synod::sim::Simulation;
 
@@ -18,39 +18,45 @@ const FEW: u64 = 1_000_000;
 const MAX_BYTES: u64 = 4_000_000_000;
 
 fn rows() -> impl Iterator<Item = (&'static Profile, &'static MinimalCounterexample)> {
-    PROTOCOLS.iter().flat_map(|entry| entry.profile.shortest.iter().map(|row| (entry.profile, row)))
+    PROTOCOLS.iter().flat_map(|entry| entry.profile.counterexamples.iter().map(|row| (entry.profile, row)))
 }
 
 fn is_long(row: &MinimalCounterexample) -> bool {
-    row.within.contains(&("states", "any"))
+    row.bounds.contains(&("states", "any"))
 }
 
 /// The rows that this tier searches. The number of states grows exponentially with the length of the run.
 fn rows_of_tier() -> impl Iterator<Item = (&'static Profile, &'static MinimalCounterexample)> {
-    rows().filter(|(_, row)| !is_long(row) && (FULL || row.events <= 7))
+    rows().filter(|(_, row)| !is_long(row) && (FULL || row.step_count <= 7))
 }
 
 /// The cluster of a row after its setup commands. Commands that are impossible without the bug are
 /// skipped.
 pub(crate) fn start(setup: &Setup, row: &MinimalCounterexample) -> Session {
     let mut session = Session::new(setup.clone()).unwrap();
-    for line in row.before {
+    for line in row.setup_commands {
         let done = session.read(line, &mut |_| {});
-        assert!(done.is_ok() || setup.broken.is_empty(), "{line}: {done:?}");
+        assert!(done.is_ok() || setup.injected_bugs.is_empty(), "{line}: {done:?}");
     }
     session
 }
 
 pub(crate) fn setting(profile: &'static Profile, row: &MinimalCounterexample) -> (Setup, Bounds) {
     let mut setup = Setup::new(protocol(profile.name).unwrap());
-    setup.set("break", row.breakage.name).unwrap();
+    setup.set("break", row.bug.name).unwrap();
     let mut bounds = search::default_bounds(profile);
-    for (name, value) in row.within {
+    for (name, value) in row.bounds {
         match *name {
             "nodes" | "option" => setup.set(name, value).unwrap(),
-            "grain" => bounds.grain = if *value == "message" { Grain::Message } else { Grain::Exchange },
-            "ask" => bounds.asked = value.split(',').map(|node| node.parse::<NodeId>().unwrap()).collect(),
-            _ => search::set(&mut bounds, name, value).unwrap(),
+            "grain" => {
+                bounds.granularity =
+                    if *value == "message" { Granularity::Message } else { Granularity::RequestAndReply }
+            }
+            "ask" => {
+                bounds.request_targets =
+                    value.split(',').map(|node| node.parse::<NodeId>().unwrap()).collect()
+            }
+            _ => search::set_bound(&mut bounds, name, value).unwrap(),
         }
     }
     (setup, bounds)
@@ -78,7 +84,7 @@ fn after(from: &dyn Simulation, events: &[Event]) -> Box<dyn Simulation> {
     sim
 }
 
-fn verdict(at: &dyn Simulation) -> Verdict {
+fn verdict(at: &dyn Simulation) -> DeadEndVerdict {
     let bounds = Bounds { states: Some(FEW), ..search::dead_end_bounds(at.profile()) };
     let mut search = Search::dead_end(at, &bounds, 2).unwrap();
     while search.progress().end.is_none() {
@@ -89,44 +95,45 @@ fn verdict(at: &dyn Simulation) -> Verdict {
 
 /// Repeats the search of a row.
 fn check(profile: &'static Profile, row: &MinimalCounterexample) {
-    let (name, until) = (row.breakage.name, row.until());
+    let (name, until) = (row.bug.name, row.goal_expression());
     let (setup, bounds) = setting(profile, row);
     let (begun, from) = (Instant::now(), start(&setup, row));
-    let (found, progress) = searched(from.present(), &until, &bounds);
+    let (found, progress) = searched(from.cluster(), &until, &bounds);
     println!("{name} {until}: {progress:?} {:?}", begun.elapsed());
     let found = found.unwrap_or_else(|| panic!("{name}: {until} is not reached"));
-    assert_eq!(found.len(), row.events as usize, "{name}: {until}");
+    assert_eq!(found.len(), row.step_count as usize, "{name}: {until}");
     assert_eq!(is_long(row), progress.states > FEW, "{name}, {until}: {} states", progress.states);
     assert!(progress.bytes < MAX_BYTES && progress.end == Some(SearchEnd::Found), "{name}: {progress:?}");
     let mut right = setup.clone();
-    right.broken.clear();
-    if matches!(row.damage, BugEffect::DeadEnd(_)) {
-        let is_dead = |verdict| matches!(verdict, Verdict::Dead | Verdict::Stuck(_));
-        let at = |found: &[Event]| verdict(&*after(from.present(), found));
+    right.injected_bugs.clear();
+    if matches!(row.effect, BugEffect::DeadEnd(_)) {
+        let is_dead =
+            |verdict| matches!(verdict, DeadEndVerdict::Dead | DeadEndVerdict::StuckDuringOutage(_));
+        let at = |found: &[Event]| verdict(&*after(from.cluster(), found));
         assert!(is_dead(at(&found)), "{name}");
         assert!(!is_dead(at(&found[..found.len() - 1])), "{name}, an event sooner");
-        let kept = after(start(&right, row).present(), &found);
-        assert!(matches!(verdict(&*kept), Verdict::Alive(_)), "{name}, kept");
+        let kept = after(start(&right, row).cluster(), &found);
+        assert!(matches!(verdict(&*kept), DeadEndVerdict::Alive(_)), "{name}, kept");
     } else {
         let mut session = start(&right, row);
-        for line in search::lines(from.present(), &found) {
+        for line in search::to_commands(from.cluster(), &found) {
             // Commands that are impossible without the bug are skipped.
             let _ = session.run(line, &mut |_| {});
         }
-        assert!(session.present().ledger().violations.is_empty(), "{name}, kept");
+        assert!(session.cluster().safety().violations.is_empty(), "{name}, kept");
     }
 }
 
 #[test]
 fn each_bug_that_does_harm_has_a_row_with_a_guarantee_of_its_protocol() {
-    let harms: BTreeSet<&str> = rows().map(|(_, row)| row.breakage.name).collect();
+    let harms: BTreeSet<&str> = rows().map(|(_, row)| row.bug.name).collect();
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let all: BTreeSet<&str> = profile.bugs().map(|bug| bug.name).collect();
-        let in_table: BTreeSet<&str> = profile.shortest.iter().map(|row| row.breakage.name).collect();
+        let in_table: BTreeSet<&str> = profile.counterexamples.iter().map(|row| row.bug.name).collect();
         assert_eq!(all.intersection(&harms).copied().collect::<BTreeSet<_>>(), in_table);
         let guarantees: Vec<&str> = profile.guarantees.iter().map(|guarantee| guarantee.id).collect();
-        for row in profile.shortest {
-            if let BugEffect::Guarantee(id) = row.damage {
+        for row in profile.counterexamples {
+            if let BugEffect::Violates(id) = row.effect {
                 assert!(guarantees.contains(&id), "{id}");
             }
         }
@@ -135,7 +142,7 @@ fn each_bug_that_does_harm_has_a_row_with_a_guarantee_of_its_protocol() {
 
 #[test]
 fn the_search_finds_the_shortest_rows_of_the_table() {
-    let shortest = rows_of_tier().filter(|(_, row)| row.events <= 3);
+    let shortest = rows_of_tier().filter(|(_, row)| row.step_count <= 3);
     let checked = in_parallel(shortest, |(profile, row)| check(profile, row));
     assert!(!checked.is_empty(), "no row was checked");
 }
@@ -150,15 +157,15 @@ fn the_search_finds_what_the_table_says() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_search_for_any_violation_needs_no_bounds() {
-    let violations = rows_of_tier().filter(|(_, row)| matches!(row.damage, BugEffect::Guarantee(_)));
+    let violations = rows_of_tier().filter(|(_, row)| matches!(row.effect, BugEffect::Violates(_)));
     in_parallel(sample(violations, 3), |(profile, row)| {
         let (setup, _) = setting(profile, row);
         let from = start(&setup, row);
-        let asked = search::read(&row.until(), from.present()).unwrap();
-        let mut search = Search::begin(from.present(), &asked, 2).unwrap();
+        let asked = search::parse(&row.goal_expression(), from.cluster()).unwrap();
+        let mut search = Search::begin(from.cluster(), &asked, 2).unwrap();
         while search.advance(100_000).unwrap().end.is_none() {}
         let found = search.found().map(|found| found.len());
-        assert_eq!(found, Some(row.events as usize), "{}: {}", row.breakage.name, row.until());
+        assert_eq!(found, Some(row.step_count as usize), "{}: {}", row.bug.name, row.goal_expression());
     });
 }
 

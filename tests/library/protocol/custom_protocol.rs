@@ -5,15 +5,15 @@ use std::process::ExitCode;
 use synod::catalog::{self, ProtocolEntry, Setup};
 use synod::cli;
 use synod::i18n::Language;
-use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, Status};
+use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, RoleStatus};
 use synod::protocol::{self, Effects, Input, Protocol};
 use synod::session::Session;
 use synod::session::show::VIEW_NAMES;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 static CALL: MessageKind = MessageKind::new("call");
 static ECHO: MessageKind = MessageKind::new("echo");
-static PROFILE: Profile = Profile { name: "echo", kinds: &[&CALL, &ECHO], ..Profile::PLAIN };
+static PROFILE: Profile = Profile { name: "echo", message_kinds: &[&CALL, &ECHO], ..Profile::DEFAULT };
 static ENTRY: ProtocolEntry = ProtocolEntry::of::<Echo>();
 
 /// A node that sends back what it receives.
@@ -36,7 +36,7 @@ impl protocol::Message for Sound {
 
 impl Protocol for Echo {
     type Message = Sound;
-    type Durable = ();
+    type Disk = ();
     type Record = ();
 
     const PROFILE: &'static Profile = &PROFILE;
@@ -53,8 +53,8 @@ impl Protocol for Echo {
         }
     }
 
-    fn status(&self) -> Status {
-        Status { doing: Activity::Rests, word: "word.node", epoch: 0 }
+    fn status(&self) -> RoleStatus {
+        RoleStatus { activity: Activity::Following, role_key: "word.node", epoch: 0 }
     }
 }
 
@@ -83,7 +83,7 @@ fn an_external_protocol_works_in_every_command_and_pane() {
     }
     for language in [Language::En, Language::Zh] {
         for pane in VIEW_NAMES {
-            let placed = Placed { text: pane.into(), column: 1 };
+            let placed = LocatedText { text: pane.into(), column: 1 };
             let shown = session.show(Some(&placed), language.catalog());
             assert!(
                 shown.is_ok() || ["twin", "compare", "why-not", "members"].contains(&pane),
@@ -95,11 +95,11 @@ fn an_external_protocol_works_in_every_command_and_pane() {
 
 #[test]
 fn an_external_protocol_has_leaders_if_it_records_them_and_counts_no_rounds() {
-    static LED: [Fact; 1] = [Fact::value("led", "list", |_| Datum::Nothing)];
+    static LED: [Fact; 1] = [Fact::from_state("led", "list", |_| Datum::Nothing)];
     let session = Session::new(Setup::new(&ENTRY)).unwrap();
     let has_leaders = |facts: &'static [Fact], highest| {
         let mut state = session.facts();
-        state.profile = Box::leak(Box::new(Profile { facts, highest, ..Profile::PLAIN }));
+        state.profile = Box::leak(Box::new(Profile { facts, max_epoch_option: highest, ..Profile::DEFAULT }));
         state.has_leaders()
     };
 

@@ -1,6 +1,6 @@
 //! Joint consensus: random runs, a fault at every point of a change, and exhaustive searches.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{FULL, by_tier, sample};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -51,7 +51,7 @@ fn is_joint(node: &NodeFacts) -> bool {
 }
 
 /// A list of one to five voters, sometimes with a learner. It includes a node that is never a witness.
-fn random_members(random: &mut Numbers) -> String {
+fn random_members(random: &mut Rng) -> String {
     let (first, learner) = (1 + random.below(4), 1 + random.below(15));
     let names = (1..=5).filter_map(|node| match random.below(5) {
         chance if chance < 2 || node == first => Some(format!("n{node}")),
@@ -61,12 +61,12 @@ fn random_members(random: &mut Numbers) -> String {
 }
 
 /// Leases rely on clocks, so with `is_timed` no timer fires early.
-fn random_command(session: &Session, number: usize, is_timed: bool, random: &mut Numbers) -> String {
+fn random_command(session: &Session, number: usize, is_timed: bool, random: &mut Rng) -> String {
     let facts = session.facts();
     let (node, other) = (1 + random.below(5), 1 + random.below(5));
     let leaders: Vec<_> = facts.leaders().map(|leader| usize::from(leader.id.number())).collect();
     let leader = random.pick(&leaders).unwrap_or(node);
-    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.letter.id().to_string());
+    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.message.id().to_string());
     match random.below(40) {
         0..8 => format!("deliver {message}"),
         8..13 => format!("step {}", 1 + random.below(8)),
@@ -102,16 +102,19 @@ fn random_runs_with_faults_during_joint_changes_violate_no_guarantee() {
     let mut seen = BTreeSet::new();
     for seed in 0..by_tier(4, 1_500) {
         let extensions = EXTENSIONS[seed as usize % EXTENSIONS.len()];
-        let (mut session, mut random) = (cluster(&format!("seed={seed} {extensions}")), Numbers(seed));
+        let (mut session, mut random) = (cluster(&format!("seed={seed} {extensions}")), Rng(seed));
         for number in 0..120 {
             let command = random_command(&session, number, extensions.contains("lease"), &mut random);
             let mut record = |step: &Arc<Step>| {
                 let rules = step.reasons.iter().map(|reason| reason.rule.name);
-                seen.extend(rules.filter(|_| step.change.as_ref().is_some_and(|(_, after)| is_joint(after))));
+                seen.extend(
+                    rules
+                        .filter(|_| step.before_and_after.as_ref().is_some_and(|(_, after)| is_joint(after))),
+                );
             };
             session.read(&command, &mut record).ok();
         }
-        let violations = session.facts().ledger.violations;
+        let violations = session.facts().safety.violations;
         assert!(violations.is_empty(), "seed {seed}: {violations:?}\n{}", session.script());
         assert!(holds(&session, "linearizable != false"), "seed {seed}:\n{}", session.script());
     }
@@ -170,9 +173,9 @@ fn a_change_is_completed_or_cancelled_after_a_fault_at_any_point() {
 fn is_reachable(from: &Session, condition: &str) -> bool {
     let mut bounds = search::default_bounds(from.setup().profile());
     for (name, value) in [("timeouts", "1"), ("max-term", "2"), ("requests", "0"), ("heartbeats", "0")] {
-        search::set(&mut bounds, name, value).unwrap();
+        search::set_bound(&mut bounds, name, value).unwrap();
     }
-    let mut search = Search::new(from.present(), condition, &bounds, 1).unwrap();
+    let mut search = Search::new(from.cluster(), condition, &bounds, 1).unwrap();
     let end = search.advance(u64::MAX).unwrap().end;
     assert!(search.found().is_some() || end == Some(SearchEnd::Exhausted), "{end:?}");
     search.found().is_some()

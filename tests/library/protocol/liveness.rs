@@ -7,30 +7,31 @@ use synod::session::Session;
 /// The possible outcomes of a state, each with whether it already holds.
 fn prospects(session: &Session) -> String {
     let facts = session.facts();
-    let prospects = (facts.profile.purpose.prospects)(&facts).into_iter();
-    let said = prospects.map(|one| format!("{} {}: {}", one.name, one.about, (one.is_so)(&facts)));
+    let outcomes = (facts.profile.liveness.possible_outcomes)(&facts).into_iter();
+    let said = outcomes.map(|one| format!("{} {}: {}", one.name, one.subject, (one.predicate)(&facts)));
     said.collect::<Vec<_>>().join(", ")
 }
 
 /// The suggested searches.
 fn queries(session: &Session) -> String {
     let facts = session.facts();
-    let queries = (facts.profile.purpose.queries)(&facts).into_iter();
-    queries.map(|query| query.text).collect::<Vec<_>>().join("; ")
+    let queries = (facts.profile.liveness.suggested_searches)(&facts).into_iter();
+    queries.map(|query| query.goal).collect::<Vec<_>>().join("; ")
 }
 
 /// The nodes that wait for progress, and the finished requests.
 fn work(session: &Session) -> String {
     let (facts, mut said) = (session.facts(), Vec::new());
-    let purpose = &facts.profile.purpose;
+    let liveness = &facts.profile.liveness;
     said.extend(
         facts
             .nodes
             .iter()
-            .filter(|node| (purpose.waits)(node, &facts))
+            .filter(|node| (liveness.is_waiting)(node, &facts))
             .map(|node| format!("{} waits", node.id)),
     );
-    let done = facts.clients.newest().filter(|(_, request)| (purpose.done)(request, &facts.ledger));
+    let done =
+        facts.clients.newest_first().filter(|(_, request)| (liveness.was_executed)(request, &facts.safety));
     said.extend(done.map(|(number, _)| format!("{number} is done")));
     said.join(", ")
 }
@@ -97,13 +98,16 @@ fn an_entry_is_lost_once_no_log_has_it() {
     };
     let facts =
         play("fire n1 election; deliver n1>n2 vote; deliver n2>n1 vote-reply; request n1 x; request n1 y");
-    let prospects = (facts.profile.purpose.prospects)(&facts);
+    let outcomes = (facts.profile.liveness.possible_outcomes)(&facts);
     let lost = |facts| {
-        let lost = prospects.iter().filter(|one| one.name == "lost");
-        lost.map(|one| (one.is_so)(facts)).collect::<Vec<_>>()
+        let lost = outcomes.iter().filter(|one| one.name == "lost");
+        lost.map(|one| (one.predicate)(facts)).collect::<Vec<_>>()
     };
     assert_eq!(lost(&facts), [false, false]);
-    assert!(prospects.iter().all(|one| one.wanted == (one.name == "committed")), "nobody wants to lose them");
+    assert!(
+        outcomes.iter().all(|one| one.is_desirable == (one.name == "committed")),
+        "nobody wants to lose them"
+    );
     let facts = play("fire n3 election; fire n3 election; deliver n3>n2 vote #2; deliver n2>n3 vote-reply");
     assert_eq!(lost(&facts), [false, false], "n1 has them still");
     // Nothing is committed yet, neither these entries nor their replacements.

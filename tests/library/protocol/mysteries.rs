@@ -6,11 +6,11 @@ use std::sync::Arc;
 use synod::catalog::Setup;
 use synod::lesson::format::{Lesson, TaskKind};
 use synod::lesson::library::{LessonCard, files, library};
-use synod::session::{Session, Stop};
+use synod::session::{CommandError, Session};
 
 /// The lessons with a hidden injected bug.
 fn mysteries() -> Vec<Arc<Lesson>> {
-    library().iter().map(LessonCard::lesson).filter(|lesson| lesson.setup.config.secret).collect()
+    library().iter().map(LessonCard::lesson).filter(|lesson| lesson.setup.config.hides_bugs).collect()
 }
 
 #[derive(Debug, Default)]
@@ -24,15 +24,17 @@ struct Ran {
 fn ran(lesson: &Lesson, setup: &Setup) -> Ran {
     let (mut session, mut ran) = (Session::new(setup.clone()).unwrap(), Ran::default());
     let act = lesson.tasks.iter().find(|task| task.kind == TaskKind::Act).unwrap();
-    let way = act.beats.iter().flat_map(|beat| &beat.lines);
+    let way = act.beats.iter().flat_map(|beat| &beat.commands);
     for line in lesson.start.iter().chain(way) {
-        let done = session.read(line.written.get_ref(), &mut |step| {
-            ran.broke.extend(step.broke.iter().map(|broken| broken.guarantee));
+        let done = session.read(line.source.get_ref(), &mut |step| {
+            ran.broke.extend(step.violations.iter().map(|broken| broken.guarantee));
         });
         match done {
             Ok(_) => {}
-            Err(Stop::Trouble(_)) => ran.impossible += 1,
-            Err(Stop::False(failed_expectation)) => panic!("{line:?}: {failed_expectation:?}"),
+            Err(CommandError::Invalid(_)) => ran.impossible += 1,
+            Err(CommandError::ExpectationFailed(failed_expectation)) => {
+                panic!("{line:?}: {failed_expectation:?}")
+            }
         }
     }
     ran
@@ -47,7 +49,7 @@ fn the_schedule_of_a_mystery_breaks_its_own_cluster_but_not_a_correct_one() {
         let own = ran(lesson, &lesson.setup);
         assert!(!own.broke.is_empty() && own.impossible == 0, "{}: {own:?}", lesson.id.get_ref());
         let mut right = lesson.setup.clone();
-        right.broken.clear();
+        right.injected_bugs.clear();
         let right = ran(lesson, &right);
         assert!(right.broke.is_empty(), "{}: {right:?}", lesson.id.get_ref());
     }
@@ -57,10 +59,10 @@ fn the_schedule_of_a_mystery_breaks_its_own_cluster_but_not_a_correct_one() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_schedule_of_a_mystery_breaks_no_other_mystery() {
     let mysteries = mysteries();
-    let names: BTreeSet<&str> = mysteries.iter().map(|lesson| lesson.setup.broken[0].name).collect();
+    let names: BTreeSet<&str> = mysteries.iter().map(|lesson| lesson.setup.injected_bugs[0].name).collect();
     assert_eq!(names.len(), mysteries.len(), "each has a rule of its own, and only one");
     for lesson in &mysteries {
-        assert_eq!(lesson.setup.broken.len(), 1);
+        assert_eq!(lesson.setup.injected_bugs.len(), 1);
         for other in mysteries.iter().filter(|other| other.id != lesson.id) {
             let names = (lesson.id.get_ref(), other.id.get_ref());
             if other.setup.profile().name == lesson.setup.profile().name {
@@ -72,8 +74,9 @@ fn the_schedule_of_a_mystery_breaks_no_other_mystery() {
                     assert!(ran.broke.is_empty(), "{names:?}: {ran:?}");
                 }
             } else {
-                let refused = lesson.setup.clone().set("break", other.setup.broken[0].name).unwrap_err();
-                assert_eq!(refused.what.key, "error.bug-elsewhere", "{names:?}");
+                let refused =
+                    lesson.setup.clone().set("break", other.setup.injected_bugs[0].name).unwrap_err();
+                assert_eq!(refused.message.key, "error.bug-elsewhere", "{names:?}");
                 let ran = ran(lesson, &other.setup);
                 assert!(ran.broke.is_empty() && ran.impossible > 0, "{names:?}: {ran:?}");
             }

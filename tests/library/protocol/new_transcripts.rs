@@ -17,8 +17,8 @@ pub fn write_missing(profile: &'static Profile) {
             panic!("{} breaks no guarantee: show in {} what it costs", bug.name, file.display());
         };
         let (cluster, lines) = run(profile, row);
-        let (broken, kept) = match row.damage {
-            BugEffect::Guarantee(id) => (format!("expect '{id}' in violated"), "expect violated == []"),
+        let (broken, kept) = match row.effect {
+            BugEffect::Violates(id) => (format!("expect '{id}' in violated"), "expect violated == []"),
             BugEffect::DeadEnd(_) => ("show dead-end".into(), "show dead-end"),
         };
         let name = bug.name;
@@ -32,10 +32,10 @@ pub fn write_missing(profile: &'static Profile) {
 fn run(profile: &'static Profile, row: &MinimalCounterexample) -> (String, String) {
     let (mut setup, bounds) = setting(profile, row);
     let from = start(&setup, row);
-    let (found, progress) = searched(from.present(), &row.until(), &bounds);
-    let found = found.unwrap_or_else(|| panic!("{}: nothing is found: {progress:?}", row.breakage.name));
-    let lines = search::lines(from.present(), &found).into_iter().map(|line| line.to_string());
-    let all = row.before.iter().map(ToString::to_string).chain(lines);
-    setup.broken.clear();
-    (setup.line(), all.map(|line| format!("> {line}\n")).collect())
+    let (found, progress) = searched(from.cluster(), &row.goal_expression(), &bounds);
+    let found = found.unwrap_or_else(|| panic!("{}: nothing is found: {progress:?}", row.bug.name));
+    let lines = search::to_commands(from.cluster(), &found).into_iter().map(|line| line.to_string());
+    let all = row.setup_commands.iter().map(ToString::to_string).chain(lines);
+    setup.injected_bugs.clear();
+    (setup.cluster_command(), all.map(|line| format!("> {line}\n")).collect())
 }

@@ -16,7 +16,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use synod::catalog::{self, Setup};
-use synod::model::{Activity, AdminCommand, Datum, Event, Groups, Link, NodeId, NodeSet};
+use synod::model::{Activity, AdminCommand, Datum, Event, Link, NodeId, NodeSet, PartitionGroups};
 use synod::session::Session;
 use synod::sim::{Step, parse};
 use synod::trace;
@@ -85,22 +85,22 @@ fn node(session: &Session, number: u16) -> NodeId {
 
 fn leaders(session: &Session) -> Vec<NodeId> {
     let leads = |id: &NodeId| {
-        let facts = session.present().node(*id);
-        facts.up && facts.status.doing == Activity::Leads
+        let facts = session.cluster().node(*id);
+        facts.up && facts.status.activity == Activity::Leading
     };
-    session.setup().config.all().filter(leads).collect()
+    session.setup().config.node_ids().filter(leads).collect()
 }
 
 /// A request to add or remove a server. One in eight asks for two changes, which must be refused.
 fn members(session: &Session, number: u16) -> Option<Event> {
     let leader = pick(&leaders(session), number / 128)?;
-    let Some(Datum::Nodes(mut list)) = session.present().node(leader).field("members") else { return None };
+    let Some(Datum::Nodes(mut list)) = session.cluster().node(leader).field("members") else { return None };
     for other in [number, number / 16].into_iter().take(1 + usize::from(number.is_multiple_of(8))) {
         let other = node(session, other);
         let _ = list.insert(other) || list.remove(other);
     }
     // One in three new servers is a learner first.
-    let learns = pick(&session.setup().config.all().collect::<Vec<_>>(), number / 32);
+    let learns = pick(&session.setup().config.node_ids().collect::<Vec<_>>(), number / 32);
     let learns = learns.filter(|node| number.is_multiple_of(3) && !list.contains(*node));
     let learns = learns.map_or(String::new(), |node| format!(",{node}:learner"));
     Some(Event::Request(leader, format!("members={list}{learns}").as_str().into()))
@@ -117,13 +117,13 @@ fn request(session: &Session, number: u16, asked: usize) -> Event {
 /// The event for a random choice, if it is possible. Without messages, a delivery is replaced by a request or a
 /// timeout, so that a schedule never stops.
 pub(crate) fn event_of(session: &Session, what: Move, asked: usize) -> Option<Event> {
-    let enabled = session.present().enabled();
+    let enabled = session.cluster().enabled_events();
     let all = |wanted: fn(&Event) -> bool| enabled.iter().filter(|event| wanted(event)).cloned().collect();
     let arrivals: Vec<Event> = all(|event| matches!(event, Event::Deliver(_) | Event::Drop(_)));
-    let timers: Vec<Event> = all(|event| matches!(event, Event::Fire(..)));
+    let timers: Vec<Event> = all(|event| matches!(event, Event::Timeout(..)));
     let message = |number| {
-        let flights = session.present().flights();
-        pick(&flights, number).map(|flight| flight.letter.id())
+        let flights = session.cluster().messages_in_flight();
+        pick(&flights, number).map(|flight| flight.message.id())
     };
     match what {
         Move::Deliver(number) => {
@@ -145,17 +145,17 @@ pub(crate) fn event_of(session: &Session, what: Move, asked: usize) -> Option<Ev
         }
         Move::Part(number) => {
             let (left, right): (Vec<NodeId>, Vec<NodeId>) =
-                session.setup().config.all().partition(|node| (number >> node.index()) & 1 == 0);
+                session.setup().config.node_ids().partition(|node| (number >> node.index()) & 1 == 0);
             let groups: Vec<NodeSet> =
                 [left, right].into_iter().filter(|group| !group.is_empty()).map(NodeSet::from_iter).collect();
-            Some(Event::Partition(Groups(groups)))
+            Some(Event::Partition(PartitionGroups(groups)))
         }
         Move::Heal => Some(Event::Heal(None)),
         Move::Members(number) => members(session, number),
-        Move::Compact(number) => Some(Event::Order(node(session, number), AdminCommand::Compact)),
+        Move::Compact(number) => Some(Event::Admin(node(session, number), AdminCommand::Compact)),
         Move::Transfer(number) => {
-            let to = AdminCommand::Transfer(node(session, number));
-            pick(&leaders(session), number / 16).map(|leader| Event::Order(leader, to))
+            let to = AdminCommand::TransferLeadership(node(session, number));
+            pick(&leaders(session), number / 16).map(|leader| Event::Admin(leader, to))
         }
     }
 }
@@ -169,7 +169,7 @@ fn play(session: &mut Session, moves: &[Move]) -> (ReferenceChecker, Result<(), 
         let Some(event) = event_of(session, *what, asked) else { continue };
         let mut verdict = Ok(());
         // Some events are refused, such as a request to a node that is down.
-        let _ = session.act(&event, &mut |step: &Arc<Step>| verdict = witness.see(step));
+        let _ = session.apply(&event, &mut |step: &Arc<Step>| verdict = witness.see(step));
         if verdict.is_err() {
             return (witness, verdict);
         }
@@ -204,9 +204,9 @@ fn holds(
         let mut session = session(protocol, settings);
         let (witness, verdict) = play(&mut session, &moves);
         verdict.map_err(TestCaseError::fail)?;
-        let ledger = session.facts().ledger;
-        rules.set(rules.get() | ledger.rules);
-        let violations = ledger.violations;
+        let safety = session.facts().safety;
+        rules.set(rules.get() | safety.applied_rules);
+        let violations = safety.violations;
         prop_assert!(violations.is_empty(), "{violations:?}");
         cases.set(cases.get() + 1);
         useful.set(useful.get() + usize::from(witness.made_progress()));
@@ -239,10 +239,11 @@ fn keeps_its_guarantees(protocol: &'static str, adapt: impl Fn(&Session, Event) 
             for (asked, what) in moves.iter().enumerate() {
                 if let Some(event) = event_of(&session, *what, asked).and_then(|event| adapt(&session, event))
                 {
-                    let _ = session.act(&event, &mut |step| replies.set(replies.get() + step.told.len()));
+                    let _ = session
+                        .apply(&event, &mut |step| replies.set(replies.get() + step.acknowledged.len()));
                 }
             }
-            let violations = session.facts().ledger.violations;
+            let violations = session.facts().safety.violations;
             prop_assert!(violations.is_empty(), "{violations:?}");
             Ok(())
         });
@@ -262,7 +263,7 @@ fn no_schedule_breaks_two_phase_commit() {
 #[test]
 fn no_schedule_without_a_takeover_breaks_primary_backup() {
     keeps_its_guarantees("passive", |_, event| match event {
-        Event::Fire(_, timer, _) if timer.name == "takeover" => None,
+        Event::Timeout(_, timer, _) if timer.name == "takeover" => None,
         other => Some(other),
     });
 }
@@ -270,7 +271,7 @@ fn no_schedule_without_a_takeover_breaks_primary_backup() {
 #[test]
 fn no_schedule_without_faults_or_concurrent_requests_breaks_active_replication() {
     keeps_its_guarantees("active", |session, event| match event {
-        Event::Request(..) if session.present().flights().is_empty() => Some(event),
+        Event::Request(..) if session.cluster().messages_in_flight().is_empty() => Some(event),
         Event::Deliver(_) => Some(event),
         _ => None,
     });
@@ -351,7 +352,7 @@ fn broken_by(protocol: &str, bug: Option<&str>) -> (BTreeSet<&'static str>, usiz
         }
         let (_, verdict) = play(&mut session, &moves);
         objections += usize::from(verdict.is_err());
-        found.extend(session.present().ledger().violations.iter().map(|violation| violation.guarantee));
+        found.extend(session.cluster().safety().violations.iter().map(|violation| violation.guarantee));
     }
     (found, objections)
 }
@@ -429,8 +430,8 @@ fn walk() -> impl Strategy<Value = Vec<Walk>> {
 fn wander(session: &mut Session, walk: &[Walk]) {
     let bug = if session.setup().profile().name == "paxos" { "own-value" } else { "commit-old-term" };
     for (asked, step) in walk.iter().enumerate() {
-        let flights = session.present().flights();
-        let message = |number| pick(&flights, number).map(|flight| flight.letter.id());
+        let flights = session.cluster().messages_in_flight();
+        let message = |number| pick(&flights, number).map(|flight| flight.message.id());
         let event = match step {
             Walk::Act(what) => event_of(session, *what, asked),
             Walk::Hold(number) => message(*number).map(Event::Hold),
@@ -438,7 +439,7 @@ fn wander(session: &mut Session, walk: &[Walk]) {
             _ => None,
         };
         if let Some(event) = event {
-            let _ = session.act(&event, &mut |_| {});
+            let _ = session.apply(&event, &mut |_| {});
             continue;
         }
         let line = match step {
@@ -465,7 +466,7 @@ fn reread(script: &str) -> Session {
     let first =
         parse::parse_cluster(lines.next().unwrap()).unwrap().expect("a script begins with its cluster");
     let mut setup = Setup::new(catalog::protocol(&first.protocol.as_ref().unwrap().0).unwrap());
-    setup.take(&first).unwrap();
+    setup.apply_command(&first).unwrap();
     let mut session = Session::new(setup).unwrap();
     for line in lines {
         session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("`{line}`: {stop:?}\n{script}"));
@@ -479,7 +480,7 @@ fn branches(session: &Session) -> BTreeMap<&str, (usize, usize)> {
         .history()
         .branches()
         .iter()
-        .map(|branch| (branch.name.as_str(), (branch.from, branch.tip)))
+        .map(|branch| (branch.name.as_str(), (branch.fork_point, branch.tip)))
         .collect()
 }
 
@@ -489,9 +490,9 @@ fn same(one: &Session, other: &Session) -> Result<(), TestCaseError> {
     prop_assert_eq!(left.cursor(), right.cursor());
     prop_assert_eq!(&left.branch().name, &right.branch().name);
     prop_assert_eq!(branches(one), branches(other));
-    prop_assert_eq!(one.present().fingerprint(), other.present().fingerprint());
-    prop_assert_eq!(one.present().time(), other.present().time());
-    prop_assert_eq!(one.present().step(), other.present().step());
+    prop_assert_eq!(one.cluster().fingerprint(), other.cluster().fingerprint());
+    prop_assert_eq!(one.cluster().time(), other.cluster().time());
+    prop_assert_eq!(one.cluster().step_count(), other.cluster().step_count());
     for branch in left.branches() {
         prop_assert_eq!(trace::trace(left, branch.tip), trace::trace(right, branch.tip), "{}", branch.name);
     }
@@ -515,15 +516,15 @@ fn replays(name: &'static str, protocol: &'static str, plants: &[&str]) {
             same(&session, &again)?;
             prop_assert_eq!(&script, &again.script());
 
-            let (here, time) = (session.present().fingerprint(), session.present().time());
-            let depth = session.present().step();
+            let (here, time) = (session.cluster().fingerprint(), session.cluster().time());
+            let depth = session.cluster().step_count();
             for distance in
                 [1, depth / 2, depth].into_iter().filter(|distance| (1..=depth).contains(distance))
             {
                 session.read(&format!("back {distance}"), &mut |_| {}).unwrap();
-                prop_assert_eq!(session.present().step(), depth - distance);
+                prop_assert_eq!(session.cluster().step_count(), depth - distance);
                 session.read(&format!("forward {distance}"), &mut |_| {}).unwrap();
-                prop_assert_eq!((session.present().fingerprint(), session.present().time()), (here, time));
+                prop_assert_eq!((session.cluster().fingerprint(), session.cluster().time()), (here, time));
             }
             same(&session, &again)
         });

@@ -1,7 +1,7 @@
 //! The pseudocode agrees with the protocols: it has every rule and every injected bug, and explains every step.
 
 use crate::common::folders::paths_in;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::protocol::transcripts::folder;
 use std::collections::BTreeSet;
@@ -27,7 +27,7 @@ fn every_rule_and_every_bug_belongs_to_a_line_and_lines_name_nothing_else() {
         assert_eq!(bugs, profile.bugs().map(|bug| bug.name).collect(), "{}", profile.name);
         let options = code.handlers.iter().map(|it| it.option()).chain(code.lines().map(|it| it.1.option()));
         for option in options.filter_map(|option| option.split('=').next()).filter(|name| !name.is_empty()) {
-            assert!(profile.choices.iter().any(|known| known.name == option), "{option}");
+            assert!(profile.options.iter().any(|known| known.name == option), "{option}");
         }
     }
 }
@@ -35,7 +35,7 @@ fn every_rule_and_every_bug_belongs_to_a_line_and_lines_name_nothing_else() {
 #[test]
 fn every_message_and_timer_has_one_handler() {
     for profile in profiles() {
-        let messages = profile.kinds.iter().map(|kind| format!("receive {}", kind.line));
+        let messages = profile.message_kinds.iter().map(|kind| format!("receive {}", kind.script_name));
         for event in messages.chain(profile.timers.iter().map(|timer| format!("fire {}", timer.name))) {
             let handlers = Pseudocode::of(profile).handlers.iter().filter(|it| it.on.contains(&event));
             assert_eq!(handlers.count(), 1, "{}: {event}", profile.name);
@@ -56,25 +56,25 @@ pub fn transcript_runs(file: &std::path::Path) -> Vec<Vec<String>> {
 }
 
 /// A random event: mostly deliveries, in any order, and now and then a fault, a request, a read or a snapshot.
-pub fn random_event(session: &Session, numbers: &mut Numbers) -> Option<Event> {
-    let (sim, facts) = (session.present(), session.facts());
-    let of = |wanted: fn(&Event) -> bool| sim.enabled().into_iter().filter(wanted).collect::<Vec<_>>();
-    let any = numbers.pick(&sim.config().all().collect::<Vec<_>>())?;
-    let leader = numbers.pick(&facts.leaders().map(|node| node.id).collect::<Vec<_>>()).unwrap_or(any);
-    let message = numbers.pick(&sim.flights()).map(|flight| flight.letter.id());
-    match numbers.below(40) {
+pub fn random_event(session: &Session, rng: &mut Rng) -> Option<Event> {
+    let (sim, facts) = (session.cluster(), session.facts());
+    let of = |wanted: fn(&Event) -> bool| sim.enabled_events().into_iter().filter(wanted).collect::<Vec<_>>();
+    let any = rng.pick(&sim.config().node_ids().collect::<Vec<_>>())?;
+    let leader = rng.pick(&facts.leaders().map(|node| node.id).collect::<Vec<_>>()).unwrap_or(any);
+    let message = rng.pick(&sim.messages_in_flight()).map(|flight| flight.message.id());
+    match rng.below(40) {
         0..24 if message.is_some() => message.map(Event::Deliver),
         24..26 => message.map(Event::Drop),
         26 => message.map(Event::Duplicate),
-        27 => numbers.pick(&of(|event| matches!(event, Event::Crash(_)))),
-        28..31 => numbers.pick(&of(|event| matches!(event, Event::Restart(_)))),
-        31 => numbers.pick(sim.profile().reads).map(|mode| Event::Read(leader, "x".into(), mode)),
-        32 if numbers.below(3) == 0 => Some(Event::Order(any, AdminCommand::Compact)),
-        choice if choice % 2 == 0 => numbers.pick(&of(|event| matches!(event, Event::Fire(..)))),
+        27 => rng.pick(&of(|event| matches!(event, Event::Crash(_)))),
+        28..31 => rng.pick(&of(|event| matches!(event, Event::Restart(_)))),
+        31 => rng.pick(sim.profile().read_modes).map(|mode| Event::Read(leader, "x".into(), mode)),
+        32 if rng.below(3) == 0 => Some(Event::Admin(any, AdminCommand::Compact)),
+        choice if choice % 2 == 0 => rng.pick(&of(|event| matches!(event, Event::Timeout(..)))),
         _ => {
             let command = match sim.profile().name {
-                "two-phase-commit" => format!("n2-={0} n3+={0}", numbers.below(120)),
-                _ => format!("x={}", sim.step()),
+                "two-phase-commit" => format!("n2-={0} n3+={0}", rng.below(120)),
+                _ => format!("x={}", sim.step_count()),
             };
             Some(Event::Request(leader, command.into()))
         }
@@ -83,10 +83,10 @@ pub fn random_event(session: &Session, numbers: &mut Numbers) -> Option<Event> {
 
 /// Checks that the pseudocode explains a step, and collects the lines that it marks.
 fn check(session: &Session, step: &Step, marked: &mut BTreeSet<String>) {
-    let (profile, config) = (session.present().profile(), session.present().config());
+    let (profile, config) = (session.cluster().profile(), session.cluster().config());
     let code = Pseudocode::of(profile);
     let trace = code.trace(step, profile, config);
-    assert_eq!(trace.unexplained, [""; 0], "{}: {:?}", session.setup().line(), step.event);
+    assert_eq!(trace.unexplained, [""; 0], "{}: {:?}", session.setup().cluster_command(), step.event);
     assert!(step.reasons.is_empty() || !trace.marks.is_empty() || !trace.bugs.is_empty(), "{step:?}");
     for mark in trace.marks {
         let line = &code.handlers[mark.line.0].lines[mark.line.1];
@@ -126,18 +126,18 @@ fn the_transcripts_are_explained_and_mark_every_line_with_its_note() {
 #[test]
 fn random_runs_are_explained_with_each_option() {
     for profile in profiles() {
-        let values = profile.choices.iter().map(|option| {
-            let word = option.words.iter().find(|word| **word != option.usual).unwrap_or(&"2");
+        let values = profile.options.iter().map(|option| {
+            let word = option.keywords.iter().find(|word| **word != option.default_value).unwrap_or(&"2");
             format!("option={}={word}", option.name)
         });
         for (seed, option) in (1..).zip(values.chain([String::new()])) {
             let (mut session, _) =
                 Session::from_script(&format!("cluster {} {option}", profile.name)).unwrap();
-            let mut numbers = Numbers(seed);
+            let mut rng = Rng(seed);
             for _ in 0..by_tier(100, 3_000) {
-                let Some(event) = random_event(&session, &mut numbers) else { continue };
-                if session.act(&event, &mut |_| {}).is_ok() {
-                    check(&session, session.history().last().unwrap(), &mut BTreeSet::new());
+                let Some(event) = random_event(&session, &mut rng) else { continue };
+                if session.apply(&event, &mut |_| {}).is_ok() {
+                    check(&session, session.history().last_step().unwrap(), &mut BTreeSet::new());
                 }
             }
         }

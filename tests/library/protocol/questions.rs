@@ -9,16 +9,19 @@ use synod::sim::parse;
 /// The question of a node: its name, its subject, the majority needed, and the answer of each node.
 fn poll(session: &Session, node: usize) -> String {
     let facts = session.facts();
-    let Some(poll) = (facts.profile.poll)(&facts.nodes[node - 1], &facts) else { return "nothing".into() };
-    let (name, about) = (poll.question.key.trim_start_matches("meter."), &poll.question.values[0].1);
-    format!("{name} {about}, {} of {:?}", poll.needed, poll.stances)
+    let Some(poll) = (facts.profile.vote_collection)(&facts.nodes[node - 1], &facts) else {
+        return "nothing".into();
+    };
+    let (name, about) = (poll.question.key.trim_start_matches("meter."), &poll.question.arguments[0].1);
+    format!("{name} {about}, {} of {:?}", poll.needed, poll.votes)
 }
 
 /// All questions for `why-not`.
 fn open(session: &Session) -> String {
     let facts = session.facts();
     let known = facts.profile.why_not.iter();
-    let questions = known.flat_map(|known| (known.open)(&facts).into_iter().map(|with| (known.word, with)));
+    let questions = known
+        .flat_map(|known| (known.applicable_arguments)(&facts).into_iter().map(|with| (known.name, with)));
     let written = questions.map(|(word, with)| {
         with.iter().fold(String::from(word), |question, value| format!("{question} {value}"))
     });
@@ -27,9 +30,9 @@ fn open(session: &Session) -> String {
 
 /// The remark on a server's log, and the entry that it is about.
 fn remark(session: &Session, node: usize) -> String {
-    let remarks = (session.facts().profile.remarks)(&session.facts());
+    let remarks = (session.facts().profile.log_remarks)(&session.facts());
     let Some(saying) = remarks.get(node - 1).and_then(|forms| forms.first()) else { return "nothing".into() };
-    let index = saying.values.iter().find(|(name, _)| *name == "index").map(|(_, index)| index);
+    let index = saying.arguments.iter().find(|(name, _)| *name == "index").map(|(_, index)| index);
     let name = saying.key.trim_start_matches("pane.remark-");
     index.map_or(name.into(), |index| format!("{name} {index}"))
 }
@@ -38,17 +41,17 @@ fn remark(session: &Session, node: usize) -> String {
 fn kept(session: &Session, name: &str) -> String {
     let facts = session.facts();
     let field = facts.profile.fields.iter().find(|field| field.name == name).unwrap();
-    (field.read)(&*facts.nodes[0].kept, Selector::All).to_string()
+    (field.read)(&*facts.nodes[0].state, Selector::All).to_string()
 }
 
 /// The results of a run, and whether each is as intended.
 fn conclusions(session: &Session) -> String {
     let facts = session.facts();
-    let conclusions = (facts.profile.conclusions)(&facts).into_iter();
+    let conclusions = (facts.profile.run_results)(&facts).into_iter();
     let said = conclusions.map(|conclusion| {
-        let saying = &conclusion.forms[0];
+        let saying = &conclusion.texts[0];
         let name = String::from(saying.key.trim_start_matches("pane."));
-        let said = saying.values.iter().fold(name, |said, (_, value)| format!("{said} {value}"));
+        let said = saying.arguments.iter().fold(name, |said, (_, value)| format!("{said} {value}"));
         format!("{said}, {:?}", conclusion.good)
     });
     said.collect::<Vec<_>>().join("; ")
@@ -57,7 +60,7 @@ fn conclusions(session: &Session) -> String {
 /// The nodes that would refuse a client's request.
 fn refusing(session: &Session) -> String {
     let facts = session.facts();
-    let refusing = facts.nodes.iter().filter(|node| (facts.profile.refuses)(node));
+    let refusing = facts.nodes.iter().filter(|node| (facts.profile.refuses_requests)(node));
     refusing.map(|node| node.id.to_string()).collect::<Vec<_>>().join(" ")
 }
 
@@ -65,7 +68,7 @@ fn refusing(session: &Session) -> String {
 pub fn check(cluster: &str, says: impl Fn(&Session) -> String, steps: &[(&str, &str)]) {
     let parsed = parse::parse_cluster(cluster).unwrap().unwrap();
     let mut setup = Setup::new(protocol(&parsed.protocol.as_ref().unwrap().0).unwrap());
-    setup.take(&parsed).unwrap();
+    setup.apply_command(&parsed).unwrap();
     let mut session = Session::new(setup).unwrap();
     for (line, right) in steps {
         session.read(line, &mut |_| {}).unwrap();
@@ -391,13 +394,13 @@ fn a_chosen_value_is_reported_with_the_first_ballot_that_has_a_majority() {
 
 #[test]
 fn status_shows_leaders_candidates_and_nodes_in_doubt() {
-    let doing = |session: &Session| {
+    let activity = |session: &Session| {
         let facts = session.facts();
-        facts.nodes.iter().map(|node| format!("{:?}", node.status.doing)).collect::<Vec<_>>().join(" ")
+        facts.nodes.iter().map(|node| format!("{:?}", node.status.activity)).collect::<Vec<_>>().join(" ")
     };
     check(
         "cluster two-phase-commit nodes=3 seed=1",
-        doing,
+        activity,
         &[
             ("request n1 n2-=1 n3+=1", "Leads Rests Rests"),
             ("deliver n1>n2 prepare", "Leads Asks Rests"),
@@ -406,7 +409,7 @@ fn status_shows_leaders_candidates_and_nodes_in_doubt() {
     );
     check(
         "cluster paxos nodes=3 seed=1",
-        doing,
+        activity,
         &[
             ("request n1 X", "Asks Rests Rests"),
             ("settle", "Knows Knows Knows"),

@@ -103,7 +103,7 @@ impl ReferenceChecker {
 
     /// Checks the changes of an event. An error describes a contradiction.
     pub fn see(&mut self, step: &Step) -> Result<(), String> {
-        let Some((before, after)) = &step.change else { return Ok(()) };
+        let Some((before, after)) = &step.before_and_after else { return Ok(()) };
         match after.profile.name {
             "paxos" => self.see_paxos(after.id, &PaxosFacts::of(before), &PaxosFacts::of(after)),
             "multi-paxos" => self.see_multi_paxos(before, after),

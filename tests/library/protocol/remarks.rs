@@ -13,7 +13,7 @@ fn said(lines: &str) -> Vec<String> {
         session.read(line, &mut |_| {}).unwrap();
     }
     let facts = session.facts();
-    let remarks = (facts.profile.remarks)(&facts);
+    let remarks = (facts.profile.log_remarks)(&facts);
     remarks.iter().map(|forms| Language::En.with_detail(true).catalog().format(&forms[0])).collect()
 }
 
@@ -37,5 +37,5 @@ fn a_remark_explains_why_a_log_differs_from_the_leaders() {
 #[test]
 fn without_a_leader_there_is_nothing_to_compare_with() {
     let session = Session::new(Setup::new(protocol("raft").unwrap())).unwrap();
-    assert!((session.facts().profile.remarks)(&session.facts()).is_empty());
+    assert!((session.facts().profile.log_remarks)(&session.facts()).is_empty());
 }

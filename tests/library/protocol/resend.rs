@@ -1,6 +1,6 @@
 //! The option `resend` of two-phase commit: a restarted coordinator sends Commit again.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::session::explanations::{play, run, shows};
 use synod::diagram::overview;
@@ -20,7 +20,10 @@ const LOSE_DECISION: &str = "drop n1>n2; drop n1>n3; crash n1";
 
 fn in_flight(session: &Session) -> Vec<String> {
     let messages = session.facts().messages;
-    messages.iter().map(|flight| format!("{} {}", flight.letter.kind().line, flight.letter.to())).collect()
+    messages
+        .iter()
+        .map(|flight| format!("{} {}", flight.message.kind().script_name, flight.message.to()))
+        .collect()
 }
 
 fn tracker(session: &Session) -> &'static str {
@@ -80,12 +83,12 @@ fn the_tracker_and_the_explanations_follow_the_resent_decision() {
 fn after_any_run_a_restart_completes_every_committed_transaction() {
     let mut completed = 0;
     for seed in 0..by_tier(20, 500) {
-        let (mut session, mut random) = (committed("on"), Numbers(seed));
+        let (mut session, mut random) = (committed("on"), Rng(seed));
         run(&mut session, "request n1 n3-=5 n4+=5");
         for _ in 0..random.below(30) {
-            let mut events = session.present().enabled();
-            events.extend(session.facts().messages.iter().map(|flight| Event::Drop(flight.letter.id())));
-            session.act(&random.pick(&events).unwrap(), &mut |_| {}).unwrap();
+            let mut events = session.cluster().enabled_events();
+            events.extend(session.facts().messages.iter().map(|flight| Event::Drop(flight.message.id())));
+            session.apply(&random.pick(&events).unwrap(), &mut |_| {}).unwrap();
         }
         for node in session.facts().down().iter() {
             run(&mut session, &format!("restart {node}"));

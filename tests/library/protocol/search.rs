@@ -5,7 +5,7 @@ use crate::common::tier::sample;
 use crate::protocol::oracle::{self, Relation};
 use synod::catalog::{self, Setup};
 use synod::model::NodeId;
-use synod::search::{self, Bounds, Grain, Search, SearchEnd, SearchProgress};
+use synod::search::{self, Bounds, Granularity, Search, SearchEnd, SearchProgress};
 use synod::session::Session;
 
 const VIOLATED: &str = "violated|length > 0";
@@ -20,7 +20,7 @@ fn setup(protocol: &str, broken: &[&str]) -> Setup {
 
 fn bounds(setup: &Setup, rows: &[(&str, &str)]) -> Bounds {
     let mut bounds = search::default_bounds(setup.profile());
-    rows.iter().for_each(|(name, value)| search::set(&mut bounds, name, value).unwrap());
+    rows.iter().for_each(|(name, value)| search::set_bound(&mut bounds, name, value).unwrap());
     bounds
 }
 
@@ -39,10 +39,10 @@ fn run(setup: &Setup, until: &str, bounds: &Bounds, threads: usize, slice: u64) 
 fn played(setup: &Setup, search: &Search) -> usize {
     let found = search.found().unwrap();
     let mut session = Session::new(setup.clone()).unwrap();
-    for line in search::lines(session.present().fork().as_ref(), &found) {
+    for line in search::to_commands(session.cluster().fork().as_ref(), &found) {
         session.read(&line.to_string(), &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
     }
-    session.read(&format!("expect {}", search.until()), &mut |_| {}).unwrap();
+    session.read(&format!("expect {}", search.goal_text()), &mut |_| {}).unwrap();
     assert_eq!(session.history().len(), found.len());
     found.len()
 }
@@ -59,7 +59,7 @@ fn heavy_every_run_of_two_phase_commit_within_the_bounds_is_all_or_nothing() {
     let late = bounds(&setup, &[("requests", "2"), ("crashes", "1"), ("drops", "any"), ("late", "1")]);
     let copies =
         bounds(&setup, &[("requests", "1"), ("crashes", "1"), ("duplicates", "1"), ("timeouts", "1")]);
-    for bounds in [late, Bounds { grain: Grain::Message, ..copies }] {
+    for bounds in [late, Bounds { granularity: Granularity::Message, ..copies }] {
         let (search, progress) = run(&setup, VIOLATED, &bounds, 2, 50_000);
         assert!(search.found().is_none() && progress.end == Some(SearchEnd::Exhausted), "{progress:?}");
     }
@@ -73,12 +73,12 @@ fn own_value_breaks_agreement_by_the_shortest_run() {
     let (search, progress) = run(&setup, "'agreement' in violated", &bounds, 1, 50_000);
     assert_eq!((played(&setup, &search), progress.depth, progress.end), (14, 14, Some(SearchEnd::Found)));
     // The same commands violate nothing in the correct protocol.
-    let lines = search::lines(&*setup.start().unwrap(), &search.found().unwrap());
+    let lines = search::to_commands(&*setup.start().unwrap(), &search.found().unwrap());
     let mut right = setup;
-    right.broken.clear();
+    right.injected_bugs.clear();
     let mut session = Session::new(right).unwrap();
     lines.into_iter().for_each(|line| drop(session.run(line, &mut |_| {}).unwrap()));
-    assert!(session.present().ledger().violations.is_empty());
+    assert!(session.cluster().safety().violations.is_empty());
 }
 
 #[test]
@@ -97,12 +97,13 @@ fn heavy_commit_old_term_loses_a_committed_entry_in_the_shortest_run() {
         session.read(line, &mut |_| {}).unwrap();
     }
     let nodes = NodeId::all(2).collect();
-    let bounds = Bounds { asked: nodes, ..self::bounds(&setup, &[("max-term", "4"), ("requests", "1")]) };
+    let bounds =
+        Bounds { request_targets: nodes, ..self::bounds(&setup, &[("max-term", "4"), ("requests", "1")]) };
     let until = "'leader_completeness' in violated";
-    let mut search = Search::new(session.present(), until, &bounds, 2).unwrap();
+    let mut search = Search::new(session.cluster(), until, &bounds, 2).unwrap();
     while search.advance(50_000).unwrap().end.is_none() {}
     let found = search.found().unwrap();
-    let lines = search::lines(session.present(), &found);
+    let lines = search::to_commands(session.cluster(), &found);
     let right = self::setup("raft", &[]);
     let script = session.script();
     let mut twin = Session::new(right).unwrap();
@@ -113,7 +114,7 @@ fn heavy_commit_old_term_loses_a_committed_entry_in_the_shortest_run() {
     }
     session.read(&format!("expect {until}"), &mut |_| {}).unwrap();
     assert_eq!(session.history().len(), 22);
-    assert!(twin.present().ledger().violations.is_empty());
+    assert!(twin.cluster().safety().violations.is_empty());
 }
 
 #[test]
@@ -134,10 +135,10 @@ fn a_vote_counts_in_the_term_that_its_node_comes_back_to() {
     let rows = [("timeouts", "0"), ("requests", "0"), ("crashes", "1"), ("max-term", "2")];
     let bounds = bounds(session.setup(), &rows);
     let until = "'one_vote_per_term' in violated and n1.role == 'leader' and n2.current_term == 1";
-    let mut search = Search::new(session.present(), until, &bounds, 1).unwrap();
+    let mut search = Search::new(session.cluster(), until, &bounds, 1).unwrap();
     while search.advance(10_000).unwrap().end.is_none() {}
     let found = search.found().unwrap();
-    for line in search::lines(session.present(), &found) {
+    for line in search::to_commands(session.cluster(), &found) {
         session.read(&line.to_string(), &mut |_| {}).unwrap();
     }
     session.read(&format!("expect {until}"), &mut |_| {}).unwrap();
@@ -152,9 +153,9 @@ fn clients_send_meaningful_requests() {
     ] {
         let setup = setup(protocol, &[]);
         let mut bounds = bounds(&setup, &[]);
-        search::put(&mut bounds, row.0, row.1, setup.profile(), 3).unwrap();
+        search::set_option(&mut bounds, row.0, row.1, setup.profile(), 3).unwrap();
         let (search, _) = run(&setup, until, &bounds, 1, 50_000);
-        let found = search.lines().iter().map(ToString::to_string).collect::<Vec<_>>();
+        let found = search.commands().iter().map(ToString::to_string).collect::<Vec<_>>();
         assert_eq!(found, [line]);
     }
 }
@@ -227,7 +228,7 @@ fn heavy_stateright_finds_the_same_shortest_run_for_a_raft_bug() {
         };
         let crashes = crashes.to_string();
         let rows = [("timeouts", "1"), ("max-term", "any"), ("requests", "0"), ("crashes", crashes.as_str())];
-        let bounds = Bounds { grain: Grain::Message, ..bounds(&setup, &rows) };
+        let bounds = Bounds { granularity: Granularity::Message, ..bounds(&setup, &rows) };
         let until = format!("'{guarantee}' in violated");
         let (search, _) = run(&setup, &until, &bounds, 1, u64::MAX);
         let verdict = oracle::check(relation);
@@ -243,7 +244,7 @@ fn stateright_sees_the_same_states_and_the_same_shortest_run() {
         let setup = relation.setup.clone();
         let requests = requests.to_string();
         let rows = [("timeouts", "0"), ("max-round", "any"), ("requests", requests.as_str())];
-        let bounds = Bounds { grain: Grain::Message, ..bounds(&setup, &rows) };
+        let bounds = Bounds { granularity: Granularity::Message, ..bounds(&setup, &rows) };
         let (search, progress) = run(&setup, PLAINLY, &bounds, 1, u64::MAX);
         let verdict = oracle::check(relation);
         assert_eq!(search.found().map(|found| found.len()), verdict.shortest, "{broken:?}");
@@ -265,7 +266,7 @@ fn stateright_sees_the_same_in_a_paxos_that_shares_no_code_with_this_one() {
         let model = oracle::paxos::Paxos { nodes, proposers: 2, requests, own_value };
         let count = requests.to_string();
         let rows = [("timeouts", "0"), ("max-round", "any"), ("requests", count.as_str())];
-        let bounds = Bounds { grain: Grain::Message, ..bounds(&setup, &rows) };
+        let bounds = Bounds { granularity: Granularity::Message, ..bounds(&setup, &rows) };
         let (search, progress) = run(&setup, PLAINLY, &bounds, 2, 100_000);
         let verdict = model.check();
         assert_eq!(
@@ -287,8 +288,8 @@ fn stateright_sees_the_same_in_a_multi_paxos_that_shares_no_code_with_this_one()
         setup.config.nodes = nodes;
         let model = oracle::multi_paxos::MultiPaxos { nodes, proposers, requests: 2, own_value };
         let rows = [("timeouts", "0"), ("max-round", "any"), ("requests", "2")];
-        let asked = NodeId::all(proposers).collect();
-        let bounds = Bounds { grain: Grain::Message, asked, ..bounds(&setup, &rows) };
+        let request_targets = NodeId::all(proposers).collect();
+        let bounds = Bounds { granularity: Granularity::Message, request_targets, ..bounds(&setup, &rows) };
         let (search, progress) = run(&setup, "'agreement' in violated", &bounds, 2, 100_000);
         let verdict = model.check();
         println!("{nodes} {proposers} {own_value}: {verdict:?}");
@@ -304,7 +305,7 @@ fn the_exchange_grain_finds_no_shorter_run_than_the_message_grain() {
     let setup = setup("raft", &[]);
     for until in ["leaders|length == 1", "committed|length == 1", "told|length == 1"] {
         let exchange = bounds(&setup, &[("drops", "any")]);
-        let message = Bounds { grain: Grain::Message, ..exchange };
+        let message = Bounds { granularity: Granularity::Message, ..exchange };
         let (by_exchange, by_message) =
             (run(&setup, until, &exchange, 1, 10_000).0, run(&setup, until, &message, 1, 10_000).0);
         assert!(played(&setup, &by_message) <= played(&setup, &by_exchange), "{until}");
@@ -336,7 +337,7 @@ fn messages_in_flight_are_what_the_search_says() {
         search.advance(u64::MAX).unwrap();
         let mut session = Session::new(setup).unwrap();
         for event in search.found().unwrap() {
-            session.act(&event, &mut |_| {}).unwrap();
+            session.apply(&event, &mut |_| {}).unwrap();
         }
         session.read(&format!("expect {until}"), &mut |_| {}).unwrap();
     }
@@ -347,9 +348,9 @@ fn messages_in_flight_are_what_the_search_says() {
 fn bounds_are_respected() {
     let setup = setup("raft", &[]);
     let end = |rows: &[(&str, &str)], until: &str| run(&setup, until, &bounds(&setup, rows), 1, 10_000).1;
-    assert_eq!(end(&[("depth", "3")], VIOLATED).end, Some(SearchEnd::Depth));
+    assert_eq!(end(&[("depth", "3")], VIOLATED).end, Some(SearchEnd::DepthLimit));
     let few = end(&[("states", "500")], VIOLATED);
-    assert_eq!((few.end, few.states), (Some(SearchEnd::States), 500));
+    assert_eq!((few.end, few.states), (Some(SearchEnd::StateLimit), 500));
     for (rows, until) in [
         (vec![("max-term", "1")], "n1.current_term == 2"),
         (vec![("timeouts", "0")], "n1.current_term == 1"),
@@ -373,7 +374,7 @@ fn heavy_unspecified_bounds_are_widened() {
     let from = setup("raft", &[]).start().unwrap();
     for (until, events) in [("down|length == 1", 1), ("'heartbeat' in rules", 4), ("n1.current_term == 4", 4)]
     {
-        let mut search = Search::begin(&*from, &search::read(until, &*from).unwrap(), 2).unwrap();
+        let mut search = Search::begin(&*from, &search::parse(until, &*from).unwrap(), 2).unwrap();
         while search.advance(100_000).unwrap().end.is_none() {}
         assert_eq!(search.found().map(|found| found.len()), Some(events), "{until}");
     }
@@ -392,13 +393,13 @@ fn dueling_proposers_are_not_a_dead_end() {
         session.read(line, &mut |_| {}).unwrap();
     }
     let bounds = search::dead_end_bounds(session.setup().profile());
-    let mut search = Search::dead_end(session.present(), &bounds, 1).unwrap();
+    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     assert!(search.found().is_some());
     for line in ["crash n1", "crash n2"] {
         session.read(line, &mut |_| {}).unwrap();
     }
-    let mut search = Search::dead_end(session.present(), &bounds, 1).unwrap();
+    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     assert_eq!((search.found(), search.progress().end), (None, Some(SearchEnd::Exhausted)));
 }
@@ -435,8 +436,9 @@ fn heavy_symmetry_reduction_changes_no_result() {
             setup.set("nodes", nodes).unwrap();
             let (grains, rows): (Vec<_>, Vec<_>) =
                 rows.iter().copied().partition(|(name, _)| *name == "grain");
-            let grain = if grains.is_empty() { Grain::Exchange } else { Grain::Message };
-            let bounds = Bounds { grain, ..bounds(&setup, &rows) };
+            let granularity =
+                if grains.is_empty() { Granularity::RequestAndReply } else { Granularity::Message };
+            let bounds = Bounds { granularity, ..bounds(&setup, &rows) };
             let (found, alike) = run(&setup, VIOLATED, &bounds, 2, 50_000);
             let (plainly, plain) = run(&setup, PLAINLY, &bounds, 2, 50_000);
             let events = |search: &Search| search.found().map(|found| found.len());
@@ -451,6 +453,6 @@ fn heavy_symmetry_reduction_changes_no_result() {
 fn with_elections_the_first_bounds_for_a_bug_allow_a_ballot_to_start() {
     let mut setup = setup("multi-paxos", &["forget-promise"]);
     setup.set("option", "elections=on").unwrap();
-    let first = synod::search::tries(&*setup.start().unwrap(), "violated")[0];
+    let first = synod::search::bounds_to_try(&*setup.start().unwrap(), "violated")[0];
     assert_eq!((first.timeouts, first.crashes), (None, Some(1)));
 }

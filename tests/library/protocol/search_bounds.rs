@@ -4,37 +4,40 @@ use synod::catalog::{self, PROTOCOLS, Setup};
 use synod::i18n::Language;
 use synod::model::NodeId;
 use synod::search::parse::describe_bounds;
-use synod::search::{Bounds, Grain, SearchRequest, as_options, dead_end_bounds, default_bounds, read};
+use synod::search::{Bounds, Granularity, SearchRequest, as_options, dead_end_bounds, default_bounds, parse};
 
 fn raft(text: &str) -> Result<SearchRequest, (String, Option<usize>)> {
     let start = Setup::new(catalog::protocol("raft").expect("there is raft")).start();
-    read(text, &*start.expect("it starts")).map_err(|trouble| (trouble.what.key.into_owned(), trouble.column))
+    parse(text, &*start.expect("it starts")).map_err(|error| (error.message.key.into_owned(), error.column))
 }
 
 #[test]
 fn an_expression_and_its_bounds_are_separated() {
     let profile = catalog::protocol("raft").expect("there is raft").profile;
     let asked = raft(" leaders|length > 1  --crashes 2 --states=any --grain message --ask n1,n3").unwrap();
-    assert_eq!(asked.until.as_deref(), Some(" leaders|length > 1"));
+    assert_eq!(asked.goal.as_deref(), Some(" leaders|length > 1"));
     let nodes = [1, 3].into_iter().filter_map(NodeId::new).collect();
     let bounds = Bounds {
         crashes: Some(2),
         states: None,
-        grain: Grain::Message,
-        asked: nodes,
+        granularity: Granularity::Message,
+        request_targets: nodes,
         ..default_bounds(profile)
     };
-    assert_eq!(asked.tries, [bounds]);
+    assert_eq!(asked.bounds_to_try, [bounds]);
     let inside = raft("'a --crashes 1' in log or 3 --2 == 5").unwrap();
-    assert_eq!(inside.until.as_deref(), Some("'a --crashes 1' in log or 3 --2 == 5"));
+    assert_eq!(inside.goal.as_deref(), Some("'a --crashes 1' in log or 3 --2 == 5"));
     let dead = raft("--dead-end --timeouts 1").unwrap();
     assert_eq!(
         dead,
-        SearchRequest { until: None, tries: vec![Bounds { timeouts: Some(1), ..dead_end_bounds(profile) }] }
+        SearchRequest {
+            goal: None,
+            bounds_to_try: vec![Bounds { timeouts: Some(1), ..dead_end_bounds(profile) }]
+        }
     );
     // The written form can be parsed again.
-    let written = as_options(&asked.tries[0], profile);
-    assert_eq!(raft(&format!("true {written}")).unwrap().tries, asked.tries);
+    let written = as_options(&asked.bounds_to_try[0], profile);
+    assert_eq!(raft(&format!("true {written}")).unwrap().bounds_to_try, asked.bounds_to_try);
 }
 
 #[test]

@@ -24,11 +24,11 @@ fn sought(mode: &str, options: &[&str], limits: &[(&'static str, &str)]) -> (Sea
 
 /// Searches for a stale read from the current state.
 fn seek(run: &Session, limits: &[(&'static str, &str)]) -> Search {
-    let mut bounds: Bounds = search::default_bounds_from(run.present());
+    let mut bounds: Bounds = search::default_bounds_from(run.cluster());
     for (name, value) in limits {
-        search::put(&mut bounds, name, value, run.setup().profile(), 3).unwrap();
+        search::set_option(&mut bounds, name, value, run.setup().profile(), 3).unwrap();
     }
-    let mut search = Search::new(run.present(), STALE, &bounds, 2).unwrap();
+    let mut search = Search::new(run.cluster(), STALE, &bounds, 2).unwrap();
     while search.progress().end.is_none() {
         search.advance(100_000).unwrap();
     }
@@ -38,7 +38,7 @@ fn seek(run: &Session, limits: &[(&'static str, &str)]) -> Search {
 /// Plays the run that was found, and checks that the clients' answers contradict each other.
 fn is_played(mode: &str, options: &[&str], limits: &[(&'static str, &str)]) -> usize {
     let (search, mut run) = sought(mode, options, limits);
-    let lines = search.lines();
+    let lines = search.commands();
     for line in &lines {
         run.read(&line.to_string(), &mut |_| {}).unwrap();
     }
@@ -61,12 +61,12 @@ fn shortest_violation(protocol: &str) -> Vec<String> {
     setup.config.nodes = 3;
     let mut run = Session::new(setup).unwrap();
     let mut search =
-        Search::new(run.present(), "not linearizable", &search::default_bounds_from(run.present()), 2)
+        Search::new(run.cluster(), "not linearizable", &search::default_bounds_from(run.cluster()), 2)
             .unwrap();
     while search.progress().end.is_none() {
         search.advance(100_000).unwrap();
     }
-    let lines: Vec<String> = search.lines().iter().map(ToString::to_string).collect();
+    let lines: Vec<String> = search.commands().iter().map(ToString::to_string).collect();
     for line in lines.iter().map(String::as_str).chain(["expect not linearizable and clients|length == 2"]) {
         run.read(line, &mut |_| {}).unwrap();
     }
@@ -98,7 +98,7 @@ fn what_clients_asked_for_is_found() {
     let (_, run) = sought("local", &[], &[("requests", "0"), ("timeouts", "0")]);
     let found = |until: &str| {
         let mut search =
-            Search::new(run.present(), until, &search::default_bounds_from(run.present()), 1).unwrap();
+            Search::new(run.cluster(), until, &search::default_bounds_from(run.cluster()), 1).unwrap();
         search.advance(100_000).unwrap();
         search.found().map(|events| events.len())
     };

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use synod::catalog::{self, Setup};
 use synod::expr::CompiledExpr;
 use synod::model::{Diagnostic, Facts};
-use synod::search::{self, Reads, SearchGoal, Targets};
+use synod::search::{self, ConditionSet, GoalDependencies, SearchGoal};
 
 /// More than the successors of one state of three Raft nodes.
 const MAX_SUCCESSORS: u64 = 40;
@@ -13,26 +13,26 @@ const MAX_SUCCESSORS: u64 = 40;
 /// A goal that is never met, and that sets `stop` when it has been evaluated `patience` times.
 #[derive(Debug)]
 struct Impatient {
-    reads: Reads,
+    reads: GoalDependencies,
     patience: u64,
     evaluations: AtomicU64,
     stop: Arc<AtomicBool>,
 }
 
 impl SearchGoal for Impatient {
-    fn reads(&self) -> Reads {
+    fn dependencies(&self) -> GoalDependencies {
         self.reads
     }
 
-    fn count(&self) -> usize {
+    fn condition_count(&self) -> usize {
         1
     }
 
-    fn met(&self, _: Facts) -> Result<Targets, Diagnostic> {
+    fn met_conditions(&self, _: Facts) -> Result<ConditionSet, Diagnostic> {
         if self.evaluations.fetch_add(1, Ordering::Relaxed) >= self.patience {
             self.stop.store(true, Ordering::Relaxed);
         }
-        Ok(Targets::default())
+        Ok(ConditionSet::default())
     }
 }
 
@@ -41,7 +41,8 @@ fn each_thread_finishes_only_the_state_that_it_has_begun() {
     let setup = Setup::new(catalog::protocol("raft").unwrap());
     let start = setup.start().unwrap();
     let bounds = search::default_bounds(setup.profile());
-    let reads = CompiledExpr::new("nodes|length + messages|length == 0", setup.profile(), 3).unwrap().reads();
+    let reads =
+        CompiledExpr::new("nodes|length + messages|length == 0", setup.profile(), 3).unwrap().dependencies();
 
     for (threads, patience) in [(1, 100), (2, 1_500)] {
         let stop = Arc::new(AtomicBool::new(false));

@@ -10,7 +10,7 @@ fn states(broken: &[&str], rows: &[(&str, &str)]) -> u64 {
     let mut setup = Setup::new(catalog::protocol("paxos").unwrap());
     broken.iter().for_each(|name| setup.set("break", name).unwrap());
     let mut bounds = search::default_bounds(setup.profile());
-    rows.iter().for_each(|(name, value)| search::set(&mut bounds, name, value).unwrap());
+    rows.iter().for_each(|(name, value)| search::set_bound(&mut bounds, name, value).unwrap());
     let mut search = Search::new(&*setup.start().unwrap(), "violated|length > 0", &bounds, 1).unwrap();
     let progress = search.advance(u64::MAX).unwrap();
     assert_eq!(progress.end, Some(SearchEnd::Exhausted));

@@ -14,9 +14,9 @@ use std::sync::{LazyLock, OnceLock};
 use synod::catalog::{self, PROTOCOLS, Setup};
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::{Diagnostic, InjectedBug, Profile, UiText};
-use synod::session::{Outcome, Session, Stop, describe};
+use synod::session::{CommandError, Outcome, Session, describe};
 use synod::sim::{Step, parse};
-use synod::why::{NonEvent, Past, Subject};
+use synod::why::{CausalHistory, NonEvent, Subject};
 
 /// A catalog that shows each sentence as its key and values. Only joining words are real; for rules in explanations,
 /// the name is enough.
@@ -26,7 +26,7 @@ fn words() -> &'static MessageCatalog {
         for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
             source.push_str(&format!("[rule.{}]\n{}", profile.name, short_parts(profile.name)));
         }
-        MessageCatalog::bare(source.leak())
+        MessageCatalog::from_entries(source.leak())
     });
     &WORDS
 }
@@ -98,10 +98,10 @@ impl Coverage {
 
     fn step(&mut self, step: &Step, protocol: &str) {
         for reason in &step.reasons {
-            self.fired.extend(reason.broken.is_none().then_some(reason.rule.name));
+            self.fired.extend(reason.bug.is_none().then_some(reason.rule.name));
             self.hear(&reason.text(protocol));
         }
-        let about = step.letter.as_ref().map_or("", |letter| letter.kind().line);
+        let about = step.message.as_ref().map_or("", |message| message.kind().script_name);
         let event = step.event.to_string();
         let verb = event.split(' ').next().unwrap_or_default();
         let happened =
@@ -109,26 +109,28 @@ impl Coverage {
         self.sentences
             .entry(format!("event.{verb} {about}").trim_end().into())
             .or_insert_with(|| happened.collect());
-        step.broke.iter().for_each(|violation| self.hear(&violation.text()));
-        self.said.extend(step.sent.iter().flat_map(|letter| letter.fields()).map(|(name, _)| name));
+        step.violations.iter().for_each(|violation| self.hear(&violation.text()));
+        self.said.extend(step.sent.iter().flat_map(|message| message.fields()).map(|(name, _)| name));
     }
 
     /// Records the sentences of `show why` and `show why-not`.
     fn answer(&mut self, session: &Session, asked: &str) {
         let (mut past, facts, mut words) =
-            (Past::new(session.history()), session.facts(), parse::CommandWords::new(asked, 1));
+            (CausalHistory::new(session.history()), session.facts(), parse::CommandWords::new(asked, 1));
         let answer = match words.next().map(|word| word.text) {
             Some("why-not") => {
-                NonEvent::read(words, &session.grammar()).map(|asked| asked.answer(&mut past, &facts))
+                NonEvent::parse(words, &session.grammar()).map(|asked| asked.answer(&mut past, &facts))
             }
-            Some("why") if !words.rest().text.is_empty() => Subject::read(words, &session.grammar(), &past)
-                .and_then(|asked| asked.answer(&mut past, &facts)),
+            Some("why") if !words.peek_rest().text.is_empty() => {
+                Subject::parse(words, &session.grammar(), &past)
+                    .and_then(|asked| asked.answer(&mut past, &facts))
+            }
             _ => return,
         };
         let Ok(answer) = answer else { return };
-        answer.says.iter().for_each(|sentence| self.hear(sentence));
-        let links = answer.moments.first().map(|number| past.chain(*number, usize::MAX).0);
-        links.iter().flatten().flat_map(|(_, links)| links).for_each(|link| self.hear(&link.what));
+        answer.sentences.iter().for_each(|sentence| self.hear(sentence));
+        let links = answer.evidence_steps.first().map(|number| past.chain(*number, usize::MAX).0);
+        links.iter().flatten().flat_map(|(_, links)| links).for_each(|link| self.hear(&link.description));
     }
 
     fn add(&mut self, other: Coverage) {
@@ -150,13 +152,13 @@ impl goldenscript::Runner for Player {
         _: &goldenscript::Context,
     ) -> Result<String, Box<dyn Error>> {
         let line = command.name.as_str();
-        let wrong = |trouble: Diagnostic| words().format(&trouble.what);
+        let wrong = |error: Diagnostic| words().format(&error.message);
         if let Some(cluster) = parse::parse_cluster(line).map_err(wrong)? {
             let (name, _) =
                 cluster.protocol.as_ref().ok_or("a transcript's cluster line names the protocol")?;
             let mut setup = Setup::new(catalog::protocol(name).map_err(wrong)?);
-            setup.take(&cluster).map_err(wrong)?;
-            self.twin = self.session.as_ref().is_some_and(|before| !before.setup().broken.is_empty());
+            setup.apply_command(&cluster).map_err(wrong)?;
+            self.twin = self.session.as_ref().is_some_and(|before| !before.setup().injected_bugs.is_empty());
             self.session = Some(Session::new(setup).map_err(wrong)?);
             return Ok(String::new());
         }
@@ -166,7 +168,7 @@ impl goldenscript::Runner for Player {
             self.known.step(step, protocol);
             text.push_str(&told(step));
         });
-        let trouble = match outcome {
+        let error = match outcome {
             Ok(Outcome::Done) => return Ok(text),
             Ok(Outcome::Show(pane)) => match session.show(pane.as_ref(), words()) {
                 Ok(shown) if pane.as_ref().is_some_and(|pane| pane.text.starts_with("why")) => {
@@ -179,17 +181,17 @@ impl goldenscript::Runner for Player {
                     return Ok(text);
                 }
                 Ok(shown) => return Ok(text + &shown),
-                Err(trouble) => trouble,
+                Err(error) => error,
             },
-            Err(Stop::Trouble(trouble)) => trouble,
-            Err(Stop::False(failed_expectation)) => {
-                let parts = &failed_expectation.parts;
-                return Err(format!("{} {parts:?}", words().format(&failed_expectation.what)).into());
+            Err(CommandError::Invalid(error)) => error,
+            Err(CommandError::ExpectationFailed(failed_expectation)) => {
+                let parts = &failed_expectation.subexpressions;
+                return Err(format!("{} {parts:?}", words().format(&failed_expectation.message)).into());
             }
         };
-        self.known.hear(&trouble.what);
-        let nearest = trouble.nearest.as_ref().map_or(String::new(), |nearest| format!(" ({nearest}?)"));
-        text.push_str(&format!("refused: {}{nearest}\n", wrong(trouble)));
+        self.known.hear(&error.message);
+        let nearest = error.suggestion.as_ref().map_or(String::new(), |nearest| format!(" ({nearest}?)"));
+        text.push_str(&format!("refused: {}{nearest}\n", wrong(error)));
         if self.refuses || self.twin { Ok(text) } else { Err(text.into()) }
     }
 }
@@ -198,35 +200,38 @@ impl goldenscript::Runner for Player {
 fn explained(line: &str, profile: &Profile) -> Option<&'static str> {
     let (sentence, name) = line.strip_prefix("  ")?.strip_suffix(']')?.rsplit_once(", rule ")?;
     let rule = profile.rules.iter().find(|rule| rule.name == name)?;
-    let cited = sentence.strip_suffix(&format!(" [{}", rule.cite))?;
+    let cited = sentence.strip_suffix(&format!(" [{}", rule.citation))?;
     (!cited.is_empty()).then_some(rule.name)
 }
 
 /// An event with its rules and values, messages and violations.
 fn told(step: &Step) -> String {
-    let letter =
-        step.letter.as_ref().map_or(String::new(), |letter| format!(" {}", describe::address(&**letter)));
-    let lost = step.lost.as_ref().map_or(String::new(), |lost| format!(" {}", lost.key));
+    let message = step
+        .message
+        .as_ref()
+        .map_or(String::new(), |message| format!(" {}", describe::message_address(&**message)));
+    let lost = step.loss_reason.as_ref().map_or(String::new(), |lost| format!(" {}", lost.key));
     let time = if step.time > 0 { format!(" @{}ms", step.time) } else { String::new() };
-    let mut text = format!("{}{time} {}{letter}{lost}\n", step.number, step.event);
+    let mut text = format!("{}{time} {}{message}{lost}\n", step.number, step.event);
     for reason in &step.reasons {
         let broken =
-            reason.broken.map_or(String::new(), |bug| format!(" BROKEN {} {}", bug.name, reason.says));
+            reason.bug.map_or(String::new(), |bug| format!(" BROKEN {} {}", bug.name, reason.text_name));
         text.push_str(&format!("  {}{broken}", reason.rule.name));
         // These two are in the first line.
-        for (name, value) in reason.values.iter().filter(|(name, _)| !["node", "from"].contains(name)) {
+        for (name, value) in reason.arguments.iter().filter(|(name, _)| !["node", "from"].contains(name)) {
             text.push_str(&format!(" {name}={}", value.to_string().replace(", ", ",")));
         }
         text.push('\n');
     }
     if !step.sent.is_empty() {
-        let sent: Vec<String> = step.sent.iter().map(|letter| describe::address(&**letter)).collect();
+        let sent: Vec<String> =
+            step.sent.iter().map(|message| describe::message_address(&**message)).collect();
         text.push_str(&format!("  -> {}\n", sent.join(", ")));
     }
-    for (told, _) in &step.told {
+    for (told, _) in &step.acknowledged {
         text.push_str(&format!("  client is told: {told}\n"));
     }
-    for violation in &step.broke {
+    for violation in &step.violations {
         text.push_str(&format!("  BROKEN {}\n", words().format(&violation.text())));
     }
     text
@@ -259,7 +264,7 @@ fn play_all(profile: &'static Profile) -> Coverage {
     }
     for rule in profile.rules {
         let sentence = known.sentences.get_mut(&format!("rule.{protocol}.{}", rule.name)).unwrap();
-        sentence.insert_str(0, &format!("  {}\n", rule.cite));
+        sentence.insert_str(0, &format!("  {}\n", rule.citation));
     }
     known
 }

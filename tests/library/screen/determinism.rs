@@ -14,7 +14,7 @@ fn unfinished_work_shows_the_same_progress_every_time() {
             let mut app = home_lab("raft", keys);
             let mut frames = Vec::new();
             for _ in 0..2 {
-                app.pass(Duration::ZERO);
+                app.tick(Duration::ZERO);
                 frames.push(screen(&mut app, WIDE));
             }
             assert!(lab(&app).is_searching() || lab(&app).is_running(), "{keys}");

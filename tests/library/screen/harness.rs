@@ -48,7 +48,7 @@ impl App {
     }
 
     /// Performs an action of the lab by its name.
-    pub fn act(&mut self, name: &str) -> Flow {
+    pub fn perform(&mut self, name: &str) -> Flow {
         let row =
             ROWS.iter().find(|row| row.action.name() == name).unwrap_or_else(|| panic!("there is no {name}"));
         match row.command(lab(self)) {
@@ -59,7 +59,7 @@ impl App {
         std::mem::take(&mut self.flow)
     }
 
-    pub fn pass(&mut self, time: Duration) -> bool {
+    pub fn tick(&mut self, time: Duration) -> bool {
         update::tick(self, time)
     }
 
@@ -133,7 +133,7 @@ pub fn until_quiet(app: &mut App) {
         if app.wake_in().is_none() {
             return;
         }
-        app.pass(Duration::from_millis(1));
+        app.tick(Duration::from_millis(1));
     }
     panic!("it never ends");
 }
@@ -145,7 +145,7 @@ pub fn screen(app: &mut App, size: (u16, u16)) -> String {
 }
 
 /// A screen of this size.
-pub fn drawn(app: &App, (columns, rows): (u16, u16)) -> Buffer {
+pub fn screen_buffer(app: &App, (columns, rows): (u16, u16)) -> Buffer {
     let mut terminal = Terminal::new(TestBackend::new(columns, rows)).unwrap();
     terminal.draw(|frame| drop(view::draw(app, frame.buffer_mut()))).unwrap();
     terminal.backend().buffer().clone()
@@ -166,13 +166,16 @@ pub fn rows(buffer: &Buffer) -> Vec<String> {
 }
 
 /// Compares a scene with its snapshot in `snapshots`.
-pub fn look(name: &str, app: &App, size: (u16, u16)) {
+pub fn assert_screen_snapshot(name: &str, app: &App, size: (u16, u16)) {
     let language = app.catalog().language.code();
-    look_at(&format!("{name}-{}x{}-{language}", size.0, size.1), &rows(&drawn(app, size)).join("\n"));
+    assert_text_snapshot(
+        &format!("{name}-{}x{}-{language}", size.0, size.1),
+        &rows(&screen_buffer(app, size)).join("\n"),
+    );
 }
 
 /// Compares a text with the snapshot of this name.
-pub fn look_at(name: &str, picture: &str) {
+pub fn assert_text_snapshot(name: &str, picture: &str) {
     let mut settings = insta::Settings::clone_current();
     settings.set_prepend_module_to_snapshot(false);
     settings.set_snapshot_path(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/screens"));
@@ -207,19 +210,19 @@ pub fn five_node_lab(protocol: &str, keys: &str) -> App {
 }
 
 /// The screen at 80x24.
-pub fn shown(app: &mut App) -> String {
+pub fn narrow_screen(app: &mut App) -> String {
     screen(app, NARROW)
 }
 
 pub fn holds(app: &App, expression: &str) -> bool {
     let (_, stop) =
         Session::from_script(&format!("{}expect {expression}", lab(app).session.script())).unwrap();
-    assert!(!matches!(stop, Some(synod::session::Stop::Trouble(_))), "{stop:?}");
+    assert!(!matches!(stop, Some(synod::session::CommandError::Invalid(_))), "{stop:?}");
     stop.is_none()
 }
 
 pub fn is_cut(app: &App) -> bool {
-    lab(app).facts.cuts.iter().any(|cut| !cut.is_empty())
+    lab(app).facts.cut_links.iter().any(|cut| !cut.is_empty())
 }
 
 pub fn node(number: u8) -> NodeId {
@@ -227,31 +230,31 @@ pub fn node(number: u8) -> NodeId {
 }
 
 pub fn last_event(app: &App) -> Event {
-    lab(app).session.history().last().unwrap().event.clone()
+    lab(app).session.history().last_step().unwrap().event.clone()
 }
 
 /// Lets this many quarters of a second pass.
 pub fn pass_quarters(app: &mut App, quarters: usize) {
     for _ in 0..quarters {
-        app.pass(Duration::from_millis(250));
+        app.tick(Duration::from_millis(250));
     }
 }
 
 /// The screen as running text.
-pub fn words(app: &mut App, size: (u16, u16)) -> String {
+pub fn screen_prose(app: &mut App, size: (u16, u16)) -> String {
     screen(app, size).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[track_caller]
 pub fn assert_shows(app: &mut App, text: &str) {
-    assert!(words(app, NARROW).contains(text), "{text}\n{}", screen(app, NARROW));
+    assert!(screen_prose(app, NARROW).contains(text), "{text}\n{}", screen(app, NARROW));
 }
 
 /// Lets the search work until the screen shows this text. The lab's clock stands still, so its time limit is not met.
 pub fn wait_for(app: &mut App, text: &str) {
     while !screen(app, WIDE).contains(text) {
         assert!(app.wake_in().is_some(), "the search ended without `{text}`:\n{}", screen(app, WIDE));
-        app.pass(Duration::ZERO);
+        app.tick(Duration::ZERO);
     }
 }
 
@@ -260,7 +263,7 @@ pub fn wait_for_failing_run(app: &mut App, verdict: &str) {
     wait_for(app, verdict);
     while lab(app).cache.hint.as_ref().is_none_or(|hint| hint.key != "hint.watch-failure") {
         assert!(app.wake_in().is_some(), "the search ended without a run");
-        app.pass(Duration::ZERO);
+        app.tick(Duration::ZERO);
     }
 }
 

@@ -4,7 +4,7 @@
 //! `SYNOD_MONKEY_KEYS=1000000 cargo test-full --test library monkey` sends a million, and `SYNOD_MONKEY_SEED=7`
 //! changes them. If something breaks, the last keys are printed.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use crate::screen::harness::{WIDE, home_lab, new_state, render, rows};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
@@ -18,7 +18,7 @@ use synod::i18n::Language;
 use synod::lesson::library;
 use synod::session::Session;
 use synod::storage::settings::Settings;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::bindings::{footer_keys, help_keys};
 use synod::tui::app::{Flow, State, touch, update};
 use synod::tui::home::navigation;
@@ -60,7 +60,7 @@ fn number(name: &str, usual: u64) -> u64 {
 }
 
 /// Random keys, mouse events, sizes and screens.
-struct RandomInput(Numbers);
+struct RandomInput(Rng);
 
 impl RandomInput {
     fn below(&mut self, bound: u64) -> u64 {
@@ -156,7 +156,7 @@ impl Coverage {
     fn draw(&mut self, state: &mut State) {
         let frame = render(state);
         let run =
-            state.screens.lab().map(|lab| (lab.session.history().len(), lab.session.present().fingerprint()));
+            state.screens.lab().map(|lab| (lab.session.history().len(), lab.session.cluster().fingerprint()));
 
         let mut hasher = DefaultHasher::new();
         (self.digest, rows(&frame), run).hash(&mut hasher);
@@ -185,7 +185,7 @@ fn redirect_save(state: &mut State) {
     let folder = tempfile::tempdir().unwrap();
     let command = format!("save {}", folder.path().join("run.synod").display());
     state.screens.close_overlay();
-    update::perform(state, UiCommand::Action(Action::RunText(command)));
+    update::perform(state, UiCommand::LabCommand(LabCommand::RunText(command)));
     // The notice has the name of the folder, which differs every time.
     state.screens.lab_mut().unwrap().notice = None;
 }
@@ -248,7 +248,7 @@ fn monkey(mut rng: RandomInput, keys: u64, keys_per_start: u64, with_mouse: bool
 
 fn play(with_mouse: bool) {
     let (keys, seed) = (number("SYNOD_MONKEY_KEYS", by_tier(600, 20_000)), number("SYNOD_MONKEY_SEED", 2026));
-    let coverage = monkey(RandomInput(Numbers(seed)), keys, KEYS_PER_START, with_mouse);
+    let coverage = monkey(RandomInput(Rng(seed)), keys, KEYS_PER_START, with_mouse);
     println!("seed {seed}, {keys} keys: {coverage:?}");
     let explored = coverage.moments > 20 && coverage.branches > 2 && coverage.pages > 1;
     assert!(by_tier(coverage.moments > 0, explored), "the keys had too little effect: {coverage:?}");
@@ -271,7 +271,7 @@ fn a_seed_gives_the_same_frames_and_final_state_every_time() {
     /// The keys for each of the home screen, a lab and a lesson.
     const SHORT_VISIT: u64 = by_tier(120, 400);
 
-    let run = |_| monkey(RandomInput(Numbers(7)), 3 * SHORT_VISIT - 1, SHORT_VISIT, false);
+    let run = |_| monkey(RandomInput(Rng(7)), 3 * SHORT_VISIT - 1, SHORT_VISIT, false);
     let results = in_parallel(0..by_tier(2, 20), run);
     assert!(results[0].moments > 0 && results[0].pages > 0, "{results:?}");
     assert!(results.iter().all(|result| *result == results[0]), "{results:#?}");

@@ -3,7 +3,7 @@
 //! A set-up names its goal and not a number of phases, so that it still holds when `→` stops at other places.
 
 use super::driver::press;
-use synod::model::{Activity, Answer, Facts};
+use synod::model::{Activity, Facts, RequestStatus};
 use synod::tui::app::State;
 
 /// More phases than any set-up needs.
@@ -35,13 +35,17 @@ fn has_leader(facts: &Facts) -> bool {
 }
 
 fn is_last_request_confirmed(facts: &Facts) -> bool {
-    facts.clients.newest().next().is_some_and(|(_, request)| matches!(request.answer, Answer::Told(_)))
+    facts
+        .clients
+        .newest_first()
+        .next()
+        .is_some_and(|(_, request)| matches!(request.status, RequestStatus::Acknowledged(_)))
 }
 
 fn is_proposal_in_flight(facts: &Facts) -> bool {
-    facts.messages.iter().any(|flight| flight.letter.kind().line == "propose")
+    facts.messages.iter().any(|flight| flight.message.kind().script_name == "propose")
 }
 
 fn do_all_nodes_know(facts: &Facts) -> bool {
-    facts.nodes.iter().all(|node| node.status.doing == Activity::Knows)
+    facts.nodes.iter().all(|node| node.status.activity == Activity::Decided)
 }

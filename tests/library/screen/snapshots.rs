@@ -5,7 +5,7 @@
 
 use crate::common::tier::{by_tier, sample};
 use crate::screen::driver::press;
-use crate::screen::harness::{self, App, drawn, look, look_at, rows};
+use crate::screen::harness::{self, App, assert_screen_snapshot, assert_text_snapshot, rows, screen_buffer};
 use ratatui::backend::CrosstermBackend;
 use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
@@ -65,21 +65,21 @@ fn lab(protocol: &str, lines: &[&str], language: Language) -> App {
 fn an_election_matches_snapshots() {
     for language in [Language::En, Language::Zh] {
         let app = lab("raft", ELECTION, language);
-        look("election", &app, WIDE);
-        look("election", &app, NORMAL);
+        assert_screen_snapshot("election", &app, WIDE);
+        assert_screen_snapshot("election", &app, NORMAL);
     }
     let mut app = lab("raft", ELECTION, Language::En);
     press(&mut app, "tab");
-    look("election", &app, SMALL);
+    assert_screen_snapshot("election", &app, SMALL);
 }
 
 #[test]
 fn an_accepted_minority_matches_snapshots() {
-    look("minority", &lab("paxos", MINORITY, Language::Zh), WIDE);
+    assert_screen_snapshot("minority", &lab("paxos", MINORITY, Language::Zh), WIDE);
     let mut app = lab("paxos", MINORITY, Language::En);
     press(&mut app, "tab tab");
-    look("minority", &app, NORMAL);
-    look("minority", &app, SMALL);
+    assert_screen_snapshot("minority", &app, NORMAL);
+    assert_screen_snapshot("minority", &app, SMALL);
 }
 
 #[test]
@@ -87,20 +87,20 @@ fn a_log_with_a_hole_and_an_open_transaction_match_snapshots() {
     // n2 has accepted slots 1 and 3.
     let hole = ["request n1 x=1", "settle", "request n1 y=1", "request n1 z=1", "drop n1>n2 propose"];
     let hole = [&hole[..], &["deliver n1>n2 propose"]].concat();
-    look("hole", &lab("multi-paxos", &hole, Language::En), WIDE);
+    assert_screen_snapshot("hole", &lab("multi-paxos", &hole, Language::En), WIDE);
     let open = ["request n1 n2-=30 n3+=30", "deliver n1>n2 prepare"];
-    look("transaction", &lab("two-phase-commit", &open, Language::En), WIDE);
+    assert_screen_snapshot("transaction", &lab("two-phase-commit", &open, Language::En), WIDE);
 }
 
 #[test]
 fn the_help_and_the_prompt_match_snapshots() {
     let mut app = lab("raft", ELECTION, Language::En);
     press(&mut app, "`:deliver `");
-    look("prompt", &app, NORMAL);
+    assert_screen_snapshot("prompt", &app, NORMAL);
     for (language, size) in [(Language::En, WIDE), (Language::Zh, NORMAL)] {
         let mut app = lab("raft", ELECTION, language);
         press(&mut app, "?");
-        look("help", &app, size);
+        assert_screen_snapshot("help", &app, size);
     }
 }
 
@@ -109,14 +109,14 @@ fn the_algorithm_and_the_links_match_snapshots() {
     for (language, size) in [(Language::En, WIDE), (Language::Zh, SMALL)] {
         let mut app = lab("raft", ELECTION, language);
         press(&mut app, "`:break length-only` enter a");
-        look("algorithm", &app, size);
+        assert_screen_snapshot("algorithm", &app, size);
     }
     for (language, size, keys) in
         [(Language::En, NORMAL, "x [Single links] enter ↓ ↓ h"), (Language::Zh, SMALL, "x g 1 2 2")]
     {
         let mut app = lab("raft", ELECTION, language);
         press(&mut app, keys);
-        look("links", &app, size);
+        assert_screen_snapshot("links", &app, size);
     }
 }
 
@@ -209,7 +209,7 @@ fn heavy_every_scene_can_be_drawn_at_every_size() {
     for language in [Language::En, Language::Zh] {
         for (name, app) in scenes(language) {
             for size in sample(sizes(), 61) {
-                let buffer = drawn(&app, size);
+                let buffer = screen_buffer(&app, size);
                 assert_eq!(torn(&buffer), None, "{name} at {size:?}: {:#?}", rows(&buffer));
             }
         }
@@ -237,15 +237,15 @@ fn the_down_key_scrolls_lists_and_tears_no_scene_where_there_is_no_room() {
         let mut app = lab("raft", ELECTION, Language::En);
         app.resize(Rect::new(0, 0, SMALL.0, SMALL.1));
         press(&mut app, key);
-        let before = rows(&drawn(&app, SMALL));
+        let before = rows(&screen_buffer(&app, SMALL));
         press(&mut app, "↓*5");
-        assert_ne!(rows(&drawn(&app, SMALL)), before, "{key}");
+        assert_ne!(rows(&screen_buffer(&app, SMALL)), before, "{key}");
     }
     for (name, mut app) in scenes(Language::En) {
         for size in sample(sizes().into_iter().filter(|(columns, rows)| *columns <= 41 && *rows <= 13), 17) {
             app.resize(Rect::new(0, 0, size.0, size.1));
             press(&mut app, "↓*3");
-            assert_eq!(torn(&drawn(&app, size)), None, "{name} at {size:?}");
+            assert_eq!(torn(&screen_buffer(&app, size)), None, "{name} at {size:?}");
         }
     }
 }
@@ -258,7 +258,7 @@ fn pasted_lines_run_as_separate_commands() {
     let duration = by_tier(30_000, 999_999);
     app.paste(&format!("crash n1\r\ncrash n2\nrun {duration}ms\nrestart n1\ncrahs n4\ncrash n5"));
     assert!(
-        rows(&drawn(&app, (80, 24))).join("\n").contains(":crash n2"),
+        rows(&screen_buffer(&app, (80, 24))).join("\n").contains(":crash n2"),
         "they are seen before they are done"
     );
     assert_eq!(harness::lab(&app).facts.step, 0);
@@ -274,7 +274,7 @@ fn a_terminal_shows_what_was_drawn() {
     for language in [Language::En, Language::Zh] {
         for (name, app) in scenes(language) {
             for size in sample([WIDE, NORMAL, SMALL, (99, 30), (41, 13)], 4) {
-                assert_eq!(shown(&app, size), rows(&drawn(&app, size)), "{name} at {size:?}");
+                assert_eq!(shown(&app, size), rows(&screen_buffer(&app, size)), "{name} at {size:?}");
             }
         }
     }
@@ -282,7 +282,7 @@ fn a_terminal_shows_what_was_drawn() {
 
 /// The explanation of the last event on a narrow and tall screen.
 fn why(app: &App, columns: u16) -> Vec<String> {
-    let all = rows(&drawn(app, (columns, 90)));
+    let all = rows(&screen_buffer(app, (columns, 90)));
     let area = Rect::new(0, 0, columns, 90);
     let panel = crate::screen::picture::busy_map::layout(app, area).panel;
     let told = panel.rows().skip(1).map(|row| all[usize::from(row.y)].trim().to_string());
@@ -324,7 +324,7 @@ fn lines_and_marks_can_be_ascii() {
     for keys in ["", "tab", "?", "esc x", "esc p"] {
         press(&mut app, keys);
         for size in [WIDE, NORMAL, SMALL] {
-            let rows = rows(&drawn(&app, size));
+            let rows = rows(&screen_buffer(&app, size));
             let mark =
                 |letter: char| ('\u{2190}'..='\u{28ff}').contains(&letter) || "·–…‹›‖".contains(letter);
             assert!(!rows.iter().any(|row| row.contains(mark)), "{keys:?} at {size:?}: {rows:#?}");
@@ -337,7 +337,7 @@ fn each_theme_matches_snapshots_with_colors() {
     for tone in ThemeName::all() {
         let mut app = lab("raft", ELECTION, Language::En);
         app.theme = Theme::new(tone, Depth::True, false);
-        look_at(&format!("colours-{}", tone.name()), &coloured(&drawn(&app, NORMAL)));
+        assert_text_snapshot(&format!("colours-{}", tone.name()), &coloured(&screen_buffer(&app, NORMAL)));
     }
 }
 

@@ -14,7 +14,7 @@
 //! `SYNOD_WALK_STRIDE=20` takes every twentieth branch, `SYNOD_WALK_SEED` and `SYNOD_WALK_RUNS` choose other runs, and
 //! `SYNOD_WALK_RULE=Tracker` checks only the rules whose description contains that text.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::common::tier::in_parallel;
 use crate::screen::harness::NARROW;
@@ -112,7 +112,7 @@ impl Setting {
         findings.assert_none(&format!("{self:?}, the tour"));
 
         let walk_pair = |number: u64| {
-            let random = &mut Numbers(seed.number.wrapping_mul(count).wrapping_add(number));
+            let random = &mut Rng(seed.number.wrapping_mul(count).wrapping_add(number));
             let mut user = self.begin(&random.one_of(&branches));
             user.make_moves(random.one_of(&[0, 1, 2, 3, 4]));
             for _ in 0..random.one_of(&[0, 1, 2]) {

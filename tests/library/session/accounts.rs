@@ -8,7 +8,7 @@ use synod::i18n::Language;
 use synod::model::{Event, InjectedBug, NodeId, UiText};
 use synod::session::{Outcome, Session};
 use synod::sim::script::ScriptCommand;
-use synod::why::Past;
+use synod::why::CausalHistory;
 use synod::why::question::{self, Focus, Part};
 
 /// The run of commands that are separated by semicolons. The first is the rest of a `cluster` command.
@@ -41,12 +41,14 @@ fn headline(session: Session) -> Vec<UiText> {
 fn answers(session: &Session) -> String {
     let facts = session.facts();
     let focus = Focus { first_step: facts.step, node: NodeId::FIRST, message: None };
-    let is_about_step = |part: &Part| matches!(part, Part::Deed { step, .. } if *step == facts.step);
+    let is_about_step = |part: &Part| matches!(part, Part::Action { step, .. } if *step == facts.step);
 
     let mut sentences = Vec::new();
     for question in question::all(session.history(), &facts, focus) {
         if question.parts.iter().any(is_about_step) {
-            sentences.extend(english(&question.answer(&mut Past::new(session.history()), &facts).says));
+            sentences.extend(english(
+                &question.answer(&mut CausalHistory::new(session.history()), &facts).sentences,
+            ));
         }
     }
     sentences.join(" ")
@@ -91,7 +93,7 @@ fn until_it_acts(protocol: &str, bug: &'static InjectedBug) -> Session {
         let mut steps = Vec::new();
         session.read(line, &mut |step| steps.push(step.clone())).unwrap();
 
-        if let Some(step) = steps.iter().find(|step| step.reasons.iter().any(|it| it.broken == Some(bug))) {
+        if let Some(step) = steps.iter().find(|step| step.reasons.iter().any(|it| it.bug == Some(bug))) {
             session.read(&format!("goto {}", step.number), &mut |_| {}).unwrap();
             return session;
         }
@@ -146,7 +148,7 @@ fn a_crash_in_which_a_bug_acts_is_not_told_as_a_restart() {
     let mut crashes = 0;
     for (protocol, bug) in bugs() {
         let session = until_it_acts(protocol, bug);
-        if !matches!(session.history().last().unwrap().event, Event::Crash(_)) {
+        if !matches!(session.history().last_step().unwrap().event, Event::Crash(_)) {
             continue;
         }
 

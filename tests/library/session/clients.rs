@@ -3,10 +3,10 @@
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
-use synod::model::{Answer, Clients, Contradiction};
+use synod::model::{Clients, LinearizabilityViolation, RequestStatus};
 use synod::session::Session;
 use synod::session::incidents::incidents;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 fn clients(name: &str, broken: &[&str], lines: &[&str]) -> (Session, Arc<Clients>) {
     let mut setup = Setup::new(protocol(name).unwrap());
@@ -25,13 +25,13 @@ fn a_leader_answers_and_followers_refuse() {
     let lines = ["fire n1 election", "settle", "request n2 a", "request n1 b", "settle", "request n1 c"];
     let (mut session, clients) = clients("raft", &[], &lines);
     let told = |number| {
-        clients.get(number).unwrap().reply().map(|told| (told.done.command.clone(), told.done.place))
+        clients.get(number).unwrap().reply().map(|told| (told.result.command.clone(), told.result.index))
     };
     assert!(
-        matches!(&clients.get(0).unwrap().answer, Answer::Refused(Some(reason)) if reason.rule.name == "not-leader")
+        matches!(&clients.get(0).unwrap().status, RequestStatus::Refused(Some(reason)) if reason.rule.name == "not-leader")
     );
     assert_eq!((told(1), told(2)), (Some(("b".into(), Some(1))), None));
-    assert!(clients.contradiction().is_none());
+    assert!(clients.violation().is_none());
     session.read("goto 0", &mut |_| {}).unwrap();
     assert!(session.history().clients().is_empty(), "nobody had asked yet");
     session.read("forward 6", &mut |_| {}).unwrap();
@@ -43,9 +43,9 @@ fn a_proposer_tells_its_client_what_is_decided_whatever_it_asked_for() {
     let lines = ["request n1 X", "settle", "request n2 Y", "request n2 Z", "settle"];
     let (_, clients) = clients("paxos", &[], &lines);
     let first = clients.get(0).unwrap().reply().unwrap();
-    assert_eq!((&*first.done.command, first.done.place), ("X", None));
-    assert!(matches!(&clients.get(1).unwrap().answer, Answer::Refused(Some(_))));
-    assert!(clients.contradiction().is_none() && clients.has_answers());
+    assert_eq!((&*first.result.command, first.result.index), ("X", None));
+    assert!(matches!(&clients.get(1).unwrap().status, RequestStatus::Refused(Some(_))));
+    assert!(clients.violation().is_none() && clients.has_replies());
 }
 
 #[test]
@@ -63,8 +63,8 @@ fn a_read_misses_a_lost_write() {
     ];
     let (_, right) = clients("raft", &[], &lines);
     // n1 is deposed, so its clients get no answer.
-    assert!(matches!(right.get(0).unwrap().answer, Answer::Unknown));
-    assert!(right.get(1).unwrap().reply().is_some() && right.contradiction().is_none());
+    assert!(matches!(right.get(0).unwrap().status, RequestStatus::Unknown));
+    assert!(right.get(1).unwrap().reply().is_some() && right.violation().is_none());
     let lines = [
         "fire n1 election",
         "settle",
@@ -82,12 +82,12 @@ fn a_read_misses_a_lost_write() {
         "read n2 x leader",
     ];
     let (_, broken) = clients("raft", &["majority-of-live"], &lines);
-    assert_eq!(broken.contradiction(), Some(Contradiction::Stale(0, 2)));
+    assert_eq!(broken.violation(), Some(LinearizabilityViolation::StaleRead(0, 2)));
 }
 
 /// The first row of `show clients`.
 fn first(session: &Session) -> String {
-    let pane = Placed { text: "clients".into(), column: 1 };
+    let pane = LocatedText { text: "clients".into(), column: 1 };
     let shown = session.show(Some(&pane), Language::En.catalog()).unwrap();
     shown.lines().nth(1).unwrap().into()
 }
@@ -132,7 +132,7 @@ fn a_stale_read_contradicts_an_earlier_answer() {
     let lines =
         ["fire n1 election", "settle", "request n1 x=1", "settle", "read n1 x leader", "read n2 x local"];
     let (_, clients) = clients("raft", &[], &lines);
-    assert_eq!(clients.contradiction(), Some(Contradiction::Stale(0, 2)));
+    assert_eq!(clients.violation(), Some(LinearizabilityViolation::StaleRead(0, 2)));
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn responses_are_checked_rather_than_log_indexes() {
         "read n3 x local",
     ];
     let (mut session, clients) = clients("raft", &[], &[&leads[..], &again].concat());
-    assert!(clients.contradiction().is_none() && !clients.get(2).unwrap().stale);
+    assert!(clients.violation().is_none() && !clients.get(2).unwrap().is_stale_read);
     session.read("expect linearizable and told|length == 1", &mut |_| {}).unwrap();
     // Two primaries, each with a write at the same index.
     let two = [
@@ -166,7 +166,10 @@ fn responses_are_checked_rather_than_log_indexes() {
         "read n2 x",
         "expect linearizable == false and (clients|last).stale",
     ];
-    assert_eq!(self::clients("passive", &[], &two).1.contradiction(), Some(Contradiction::Stale(3, 4)));
+    assert_eq!(
+        self::clients("passive", &[], &two).1.violation(),
+        Some(LinearizabilityViolation::StaleRead(3, 4))
+    );
     // Two keys are independent, in whatever order servers write them.
     let keys =
         ["request n1 x=1", "request n2 y=1", "settle", "read n1 x", "read n2 y", "expect linearizable"];
@@ -187,7 +190,10 @@ fn a_write_executed_twice_is_found_by_a_read() {
         "settle",
         "read n2 x leader",
     ];
-    assert_eq!(clients("raft", &[], &lines).1.contradiction(), Some(Contradiction::Twice(0, 1, 2)));
+    assert_eq!(
+        clients("raft", &[], &lines).1.violation(),
+        Some(LinearizabilityViolation::ExecutedTwice(0, 1, 2))
+    );
 }
 
 #[test]
@@ -242,7 +248,7 @@ fn clients_are_served_while_a_majority_of_the_members_can() {
         for line in lines.split("; ").chain(["run 10ms"]) {
             session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
         }
-        assert_eq!(session.history().clients().service.lost(10).0, lost, "{name}: {lines}");
+        assert_eq!(session.history().clients().availability.downtime(10).0, lost, "{name}: {lines}");
     }
 }
 
@@ -250,7 +256,7 @@ fn clients_are_served_while_a_majority_of_the_members_can() {
 fn an_incident_is_opened_at_its_start_with_all_of_it_ahead() {
     for name in incidents() {
         let session = Session::incident(name).unwrap_or_else(|stop| panic!("{name}: {stop:?}"));
-        assert!(session.history().cursor() == 0 && session.history().ahead().len() > 9, "{name}");
+        assert!(session.history().cursor() == 0 && session.history().future_moments().len() > 9, "{name}");
     }
 }
 
@@ -264,8 +270,8 @@ fn pre_votes_prevent_the_outage_of_2020() {
         for line in ["fire n3 election", "run 100ms"].into_iter().chain(lines) {
             session.read(line, &mut |_| {}).unwrap();
         }
-        assert!(session.facts().ledger.violations.is_empty());
-        session.history().clients().service.leaderships().count()
+        assert!(session.facts().safety.violations.is_empty());
+        session.history().clients().availability.leaderships().count()
     };
     assert!(leaders("") >= 8);
     assert_eq!(leaders("prevote=on check_quorum=on"), 1);

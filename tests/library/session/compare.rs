@@ -9,14 +9,14 @@ use synod::catalog;
 use synod::history::MomentId;
 use synod::i18n::Language;
 use synod::model::AnyInFlight;
-use synod::session::compare::difference::{Pair, in_flight, pairs};
-use synod::session::compare::{Aspect, FirstDifferences, difference, text};
+use synod::session::compare::difference::{MessagePair, pair_messages, to_sent_messages};
+use synod::session::compare::{DifferenceKind, FirstDifferences, difference, text};
 use synod::session::{OtherRun, Session};
 
 /// The first difference in an aspect: the line, and the values.
-fn first(firsts: &FirstDifferences, session: &Session, aspect: Aspect) -> Option<String> {
+fn first(firsts: &FirstDifferences, session: &Session, aspect: DifferenceKind) -> Option<String> {
     let first = firsts.get(aspect)?;
-    let line = &session.history().moment(first.moments.0)?.line;
+    let line = &session.history().moment(first.moments.0)?.command;
     Some(format!("{line}: {}", first.difference.line(Language::En.catalog())))
 }
 
@@ -35,58 +35,78 @@ fn transcript(protocol: &str, bug: &str) -> Session {
 }
 
 /// The effect of each bug: the first difference in its transcript, as "with the bug | without it".
-const FIRSTS: [(&str, &str, Aspect, &str); 18] = [
+const FIRSTS: [(&str, &str, DifferenceKind, &str); 18] = [
     // P2 proposes its own Y, although it must propose X.
-    ("paxos", "own-value", Aspect::Fact, "deliver n3>n2 promise: n2.proposer.value: Y | X"),
-    ("paxos", "own-value", Aspect::Message, "deliver n3>n2 promise: n2>n1 propose value: Y | X"),
-    ("paxos", "own-value", Aspect::Guarantee, "deliver n2>n3 propose: Agreement: violated | holds"),
+    ("paxos", "own-value", DifferenceKind::NodeState, "deliver n3>n2 promise: n2.proposer.value: Y | X"),
+    ("paxos", "own-value", DifferenceKind::Message, "deliver n3>n2 promise: n2>n1 propose value: Y | X"),
+    ("paxos", "own-value", DifferenceKind::Guarantee, "deliver n2>n3 propose: Agreement: violated | holds"),
     // n2 accepts what its promise to the higher ballot forbids. Without the bug, it refuses.
-    ("paxos", "no-promise", Aspect::Fact, "deliver n1>n1 prepare: n1.promised: – | 1.n1"),
+    ("paxos", "no-promise", DifferenceKind::NodeState, "deliver n1>n1 prepare: n1.promised: – | 1.n1"),
     (
         "paxos",
         "no-promise",
-        Aspect::Message,
+        DifferenceKind::Message,
         "deliver n1>n2 propose: n2>n1 accepted: ballot 1.n1  value X | –",
     ),
-    ("paxos", "count-values", Aspect::Outcome, "deliver n2>n2 accepted: decided: X | –"),
-    ("paxos", "forget-all", Aspect::Fact, "crash n2: n2.promised: – | 1.n1"),
-    ("paxos", "forget-all", Aspect::Outcome, "deliver n2>n3 propose: chosen: X, Y | X"),
+    ("paxos", "count-values", DifferenceKind::Outcome, "deliver n2>n2 accepted: decided: X | –"),
+    ("paxos", "forget-all", DifferenceKind::NodeState, "crash n2: n2.promised: – | 1.n1"),
+    ("paxos", "forget-all", DifferenceKind::Outcome, "deliver n2>n3 propose: chosen: X, Y | X"),
     (
         "paxos",
         "accept-strict",
-        Aspect::Message,
+        DifferenceKind::Message,
         "deliver n1>n1 propose: n1>n1 accepted: – | ballot 1.n1  value X",
     ),
     // n2 votes twice in term 1. Without the bug, it refuses n3.
-    ("raft", "forget-vote", Aspect::Fact, "crash n2: n2.voted_for: – | n1"),
+    ("raft", "forget-vote", DifferenceKind::NodeState, "crash n2: n2.voted_for: – | n1"),
     (
         "raft",
         "forget-vote",
-        Aspect::Message,
+        DifferenceKind::Message,
         "deliver n3>n2 vote: n2>n3 vote-reply vote_granted: true | false",
     ),
-    ("raft", "forget-vote", Aspect::Guarantee, "deliver n3>n2 vote: One vote per term: violated | holds"),
+    (
+        "raft",
+        "forget-vote",
+        DifferenceKind::Guarantee,
+        "deliver n3>n2 vote: One vote per term: violated | holds",
+    ),
     // n2 votes for a candidate that lacks x.
     (
         "raft",
         "no-up-to-date",
-        Aspect::Message,
+        DifferenceKind::Message,
         "deliver n3>n2 vote #2: n2>n3 vote-reply vote_granted: true | false",
     ),
     (
         "raft",
         "no-up-to-date",
-        Aspect::Line,
+        DifferenceKind::Command,
         "deliver n3>n2 append #2: deliver n3>n2 append #2: performed | rejected",
     ),
     // An entry of an old term is committed by counting. Without the bug, the commit index stays 0.
-    ("raft", "commit-old-term", Aspect::Fact, "deliver n3>n1 append-reply: n1.commit_index: 1 | 0"),
-    ("raft", "commit-own-length", Aspect::Outcome, "request n1 y: committed from index 1: 1:x 1:y | –"),
-    ("raft", "clear-log", Aspect::Fact, "deliver n2>n1 append-reply: n1.log from index 1: – | 1:x"),
+    (
+        "raft",
+        "commit-old-term",
+        DifferenceKind::NodeState,
+        "deliver n3>n1 append-reply: n1.commit_index: 1 | 0",
+    ),
+    (
+        "raft",
+        "commit-own-length",
+        DifferenceKind::Outcome,
+        "request n1 y: committed from index 1: 1:x 1:y | –",
+    ),
     (
         "raft",
         "clear-log",
-        Aspect::Message,
+        DifferenceKind::NodeState,
+        "deliver n2>n1 append-reply: n1.log from index 1: – | 1:x",
+    ),
+    (
+        "raft",
+        "clear-log",
+        DifferenceKind::Message,
         "deliver n3>n1 vote #2: n1>n3 vote-reply vote_granted: true | false",
     ),
 ];
@@ -95,7 +115,7 @@ const FIRSTS: [(&str, &str, Aspect, &str); 18] = [
 fn the_first_difference_is_the_effect_of_the_bug() {
     for (protocol, bug, aspect, expected) in FIRSTS {
         let session = transcript(protocol, bug);
-        let firsts = twin(&session).firsts(session.history().cursor());
+        let firsts = twin(&session).first_differences(session.history().cursor());
         assert_eq!(first(firsts, &session, aspect).as_deref(), Some(expected), "{bug}");
     }
 }
@@ -106,13 +126,13 @@ fn the_correct_twin_of_every_bug_differs_and_violates_nothing() {
         for bug in entry.profile.bugs() {
             let session = transcript(entry.profile.name, bug.name);
             let cursor = session.history().cursor();
-            let earliest = twin(&session).firsts(cursor).earliest().map(|first| first.moments.0);
+            let earliest = twin(&session).first_differences(cursor).earliest().map(|first| first.moments.0);
             // A twin repeats the commands at the same times, so a bug that only costs time may make no difference.
             // This one shows a difference before any message arrives.
             let only_time =
                 entry.profile.counterexamples_of(bug).next().is_none() || bug.name == "refuse-numbers";
             assert!(only_time || earliest.is_some_and(|moment| moment <= cursor), "{}", bug.name);
-            assert_eq!(twin(&session).history().present().ledger().violations.len(), 0, "{}", bug.name);
+            assert_eq!(twin(&session).history().cluster().safety().violations.len(), 0, "{}", bug.name);
         }
     }
 }
@@ -123,12 +143,12 @@ fn two_bugs_appear_side_by_side() {
     let settings = [("nodes", "3"), ("break", "forget-vote")];
     let mut session = with_twin("raft", &settings, "forget-vote,article-request-vote", &FORGOTTEN);
     assert!(holds(&session, "broken == ['article-request-vote'] and violated == ['one_vote_per_term']"));
-    assert!(twin(&session).firsts(session.history().cursor()).earliest().is_none());
+    assert!(twin(&session).first_differences(session.history().cursor()).earliest().is_none());
     // Without a crash only the voter of the article votes twice.
     read(&mut session, &["goto 3", "fire n3 election", "deliver n3>n2 vote"]);
     assert!(holds(&session, "violated == ['one_vote_per_term']"));
-    let firsts = twin(&session).firsts(session.history().cursor());
-    let fact = first(firsts, &session, Aspect::Fact);
+    let firsts = twin(&session).first_differences(session.history().cursor());
+    let fact = first(firsts, &session, DifferenceKind::NodeState);
     assert_eq!(fact.as_deref(), Some("deliver n3>n2 vote: n2.voted_for: n1 | n3"));
 }
 
@@ -186,22 +206,25 @@ fn two_branches_first_differ_where_their_commands_do() {
     let mut session = session("paxos", &[("nodes", "3")]);
     read(&mut session, &BRANCHES);
     session.compare(Some(OtherRun::Branch(1))).unwrap();
-    let told = |aspect| first(twin(&session).firsts(session.history().cursor()), &session, aspect);
+    let told = |aspect| first(twin(&session).first_differences(session.history().cursor()), &session, aspect);
     // The first event is the same in both.
     assert_eq!(
-        told(Aspect::Line).unwrap(),
+        told(DifferenceKind::Command).unwrap(),
         "deliver n2>n1 promise: command: deliver n2>n1 promise | crash n2"
     );
-    assert_eq!(told(Aspect::Fact).unwrap(), "deliver n2>n1 promise: n1.proposer.phase: propose | prepare");
     assert_eq!(
-        told(Aspect::Message).unwrap(),
+        told(DifferenceKind::NodeState).unwrap(),
+        "deliver n2>n1 promise: n1.proposer.phase: propose | prepare"
+    );
+    assert_eq!(
+        told(DifferenceKind::Message).unwrap(),
         "deliver n2>n1 promise: n1>n1 propose: ballot 1.n1  value X | –"
     );
     let both = twin(&session);
-    assert_eq!(both.firsts(7).get(Aspect::Line).unwrap().moments, (7, 5));
+    assert_eq!(both.first_differences(7).get(DifferenceKind::Command).unwrap().moments, (7, 5));
     // The other branch has ended there.
     assert!(both.refusal(7).is_none() && both.refusal(8).is_some());
-    let ends = difference::moments(&session.facts(), &both.facts());
+    let ends = difference::cluster_differences(&session.facts(), &both.facts());
     let ends: Vec<String> = ends.iter().map(|known| known.line(Language::En.catalog())).collect();
     for end in ["chosen: X | –", "decided: X | –", "client responses, starting with response 1: X | –"]
     {
@@ -218,7 +241,7 @@ fn switching_branches_swaps_the_compared_runs() {
     let position = |session: &Session| {
         let both = twin(session);
         let names = both.names(session.history(), Language::En.catalog());
-        (names, both.facts().step, both.firsts(session.history().cursor()).earliest().is_some())
+        (names, both.facts().step, both.first_differences(session.history().cursor()).earliest().is_some())
     };
     let main = [String::from("main"), String::from("other")];
     assert_eq!(position(&session), (main.clone(), 2, false));
@@ -237,7 +260,7 @@ fn nested_branches_differ_from_their_fork_on() {
     let lines = ["step 6", "goto 4", "branch b", "step 2", "branch c", "crash n1", "goto 2", "branch d"];
     read(&mut session, &lines);
     read(&mut session, &["crash n2", "switch c", "back 2", "branch e", "crash n3"]);
-    let fork = |one, other| session.history().fork(one, other);
+    let fork = |one, other| session.history().fork_point(one, other);
     assert_eq!([fork(0, 1), fork(0, 2), fork(1, 2), fork(2, 3), fork(1, 3), fork(2, 4)], [4, 4, 8, 2, 2, 7]);
     for (one, other) in [(0, 1), (1, 2), (2, 3), (2, 4), (3, 4)] {
         assert_eq!(fork(one, other), fork(other, one));
@@ -319,12 +342,12 @@ fn flights(lines: &[&str]) -> Vec<AnyInFlight> {
     session.facts().messages
 }
 
-fn paired(here: &[AnyInFlight], there: &[AnyInFlight]) -> Vec<Pair> {
-    pairs(&in_flight(here), &in_flight(there))
+fn paired(here: &[AnyInFlight], there: &[AnyInFlight]) -> Vec<MessagePair> {
+    pair_messages(&to_sent_messages(here), &to_sent_messages(there))
 }
 
-fn pair(here: Option<usize>, there: Option<usize>, same: bool) -> Pair {
-    Pair { here, there, same }
+fn pair(in_main: Option<usize>, in_other: Option<usize>, is_identical: bool) -> MessagePair {
+    MessagePair { in_main, in_other, is_identical }
 }
 
 #[test]
@@ -342,7 +365,7 @@ fn equal_contents_have_priority_over_age() {
     let hold = ["request n1 X", "duplicate n1>n2 prepare", "hold n1>n2 prepare"];
     let (here, there) = (flights(&hold), flights(&["request n1 X"]));
     let of_n2 = |flights: &[AnyInFlight]| -> Vec<AnyInFlight> {
-        flights.iter().filter(|flight| flight.letter.to().to_string() == "n2").cloned().collect()
+        flights.iter().filter(|flight| flight.message.to().to_string() == "n2").cloned().collect()
     };
     // The held one has other contents, wherever it is in the list.
     let (mut here, there) = (of_n2(&here), of_n2(&there));
@@ -356,5 +379,5 @@ fn equal_contents_have_priority_over_age() {
 fn messages_on_one_link_are_paired_despite_other_contents() {
     let (held, free) = (flights(&["request n1 X", "hold n1>n3 prepare"]), flights(&["request n1 X"]));
     assert_eq!(paired(&held, &free)[2], pair(Some(2), Some(2), false));
-    assert!(paired(&held, &held).iter().all(|pair| pair.same));
+    assert!(paired(&held, &held).iter().all(|pair| pair.is_identical));
 }

@@ -6,8 +6,8 @@ use crate::common::tier::{by_tier, is_in_time};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use synod::session::complete::{Suggestion, complete};
-use synod::session::{Session, Stop};
-use synod::sim::script::resolve::line_of;
+use synod::session::{CommandError, Session};
+use synod::sim::script::resolve::command_of;
 
 /// The number of random moves that lead to a state.
 const MOVES: usize = 30;
@@ -16,18 +16,18 @@ const MOVES: usize = 30;
 fn fork(session: &Session) -> Session {
     let (fork, stop) = Session::from_script(&session.script()).unwrap();
     assert!(stop.is_none(), "{stop:?}");
-    assert_eq!(fork.present().fingerprint(), session.present().fingerprint());
+    assert_eq!(fork.cluster().fingerprint(), session.cluster().fingerprint());
     fork
 }
 
-fn run(session: &mut Session, line: &str) -> Result<(), Stop> {
+fn run(session: &mut Session, line: &str) -> Result<(), CommandError> {
     session.read(line, &mut |_| {}).map(drop)
 }
 
 fn offered(session: &Session, text: &str) -> Vec<Suggestion> {
     let completion = complete(session, text, text.len());
     assert!(completion.start <= text.len() && completion.end == text.len(), "{text:?}: {completion:?}");
-    completion.choices
+    completion.suggestions
 }
 
 /// Every complete command that can be reached from this text, with numbers that only users can add.
@@ -38,7 +38,7 @@ fn lines(session: &Session, text: &str) -> Vec<String> {
         let line = format!("{}{}", &text[..start], choice.text);
         let verb = line.split(' ').next().unwrap();
         let disk = if session.setup().profile().name == "raft" { "term=3" } else { "promised=3.n1" };
-        match (verb, choice.more) {
+        match (verb, choice.needs_more) {
             ("branch", _) => all.push(format!("branch mine-{}", session.history().branches().len())),
             ("save", _) => all.push(String::from("save file")),
             ("write", true) if line.contains(' ') => all.push(format!("{line} x")),
@@ -64,13 +64,13 @@ fn all_lines(session: &Session) -> Vec<String> {
 }
 
 fn has_bug(session: &Session) -> bool {
-    !session.facts().broken.is_empty()
+    !session.facts().injected_bugs.is_empty()
 }
 
 /// Whether a command has run. With a bug, two nodes may reply to each other forever, and `settle` then stops and says so.
-fn has_run(done: &Result<(), Stop>, session: &Session) -> bool {
-    let Err(Stop::Trouble(trouble)) = done else { return true };
-    trouble.what.key == "refusal.settle" && has_bug(session)
+fn has_run(done: &Result<(), CommandError>, session: &Session) -> bool {
+    let Err(CommandError::Invalid(error)) = done else { return true };
+    error.message.key == "refusal.settle" && has_bug(session)
 }
 
 /// Goes to a random state: most moves follow the schedule, and the others run any suggested command.
@@ -81,8 +81,8 @@ fn wander(session: &mut Session, moves: &[u16]) {
         all.retain(|line| line != "settle" || !has_bug(session));
         let line = &all[usize::from(*number / 4) % all.len()];
         let done = run(session, line);
-        let dry = line == "step" && session.present().next().is_none();
-        assert!(dry || !matches!(done, Err(Stop::Trouble(_))), "{line}: {done:?}");
+        let dry = line == "step" && session.cluster().next_event().is_none();
+        assert!(dry || !matches!(done, Err(CommandError::Invalid(_))), "{line}: {done:?}");
     }
 }
 
@@ -105,8 +105,8 @@ proptest! {
         wander(&mut session, &moves);
         let stored = |line: &String| session.parse(line).unwrap().unwrap().to_string();
         let all: Vec<String> = all_lines(&session).iter().map(stored).collect();
-        for event in session.present().enabled() {
-            let line = line_of(&event, session.present()).to_string();
+        for event in session.cluster().enabled_events() {
+            let line = command_of(&event, session.cluster()).to_string();
             prop_assert!(all.contains(&line), "{} is not among {:?}", line, all);
         }
     }
@@ -138,7 +138,7 @@ fn played(name: &str, lines: &[&str]) -> Session {
 fn offers(session: &Session, text: &str) -> Vec<String> {
     let cursor = text.find('|').unwrap();
     let text = text.replacen('|', "", 1);
-    complete(session, &text, cursor).choices.into_iter().map(|choice| choice.text).collect()
+    complete(session, &text, cursor).suggestions.into_iter().map(|choice| choice.text).collect()
 }
 
 /// The line with the first suggestion.
@@ -146,7 +146,7 @@ fn taken(session: &Session, text: &str) -> String {
     let cursor = text.find('|').unwrap();
     let mut text = text.replacen('|', "", 1);
     let completion = complete(session, &text, cursor);
-    text.replace_range(completion.start..completion.end, &completion.choices[0].text);
+    text.replace_range(completion.start..completion.end, &completion.suggestions[0].text);
     text
 }
 
@@ -240,9 +240,9 @@ fn a_branch_is_offered_with_the_step_at_which_it_ends() {
     for line in ["step 5", "back 3", "branch other", "crash n1", "switch main"] {
         run(&mut session, line).unwrap();
     }
-    let choices = complete(&session, "switch ", 7).choices;
+    let choices = complete(&session, "switch ", 7).suggestions;
     let other = choices.iter().find(|choice| choice.text == "other").unwrap();
-    assert_eq!(other.about.values, [("moment", 3_u64.into())]);
+    assert_eq!(other.description.arguments, [("moment", 3_u64.into())]);
 }
 
 #[test]

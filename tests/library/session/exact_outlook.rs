@@ -1,22 +1,22 @@
 //! `show outlook` and `given` on the states of exam questions.
 
-use crate::common::sessions::played;
+use crate::common::sessions::session_from_script;
 use synod::i18n::Language;
 use synod::model::{NodeId, NodeSet};
-use synod::search::exact::{Finding, Inexact, logs};
+use synod::search::exact::{ItemVerdict, NoExactOutlook, logs};
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 const FIGURE_7: &str = "cluster raft nodes=7; given n1 1,1,1,4,4,5,5,6,6,6;n2 1,1,1,4,4,5,5,6,6;n3 1,1,1,4;\
     n4 1,1,1,4,4,5,5,6,6,6,6;n5 1,1,1,4,4,5,5,6,6,6,7,7;n6 1,1,1,4,4,4,4;n7 1,1,1,2,2,2,3,3,3,3,3";
 
 /// Runs commands that are separated by a semicolon and a space.
 fn run(commands: &str) -> Session {
-    played(&commands.replace("; ", "\n"))
+    session_from_script(&commands.replace("; ", "\n"))
 }
 
 fn show(session: &Session, view: &str) -> String {
-    session.show(Some(&Placed { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
+    session.show(Some(&LocatedText { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
 }
 
 /// The rows of the outlook without their reasons.
@@ -29,7 +29,7 @@ fn rows(commands: &str) -> Vec<String> {
 }
 
 fn warning(commands: &str) -> Option<String> {
-    run(commands).contradiction().map(|text| Language::En.catalog().format(&text))
+    run(commands).given_contradiction().map(|text| Language::En.catalog().format(&text))
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn a_node_may_win_only_after_another_has_truncated_a_log() {
     assert_eq!(logs::voters(&terms, n1).to_string(), "n1,n4");
     let entries = logs::verdicts(&terms).unwrap();
     let own = entries.iter().find(|entry| (entry.index, entry.term) == (2, 1)).unwrap();
-    assert_eq!(own.verdict, logs::Verdict::AtRisk, "n1 can win later, so it is not doomed");
+    assert_eq!(own.verdict, logs::EntryStatus::AtRisk, "n1 can win later, so it is not doomed");
     assert_eq!(logs::electable(&[vec![], vec![], vec![]]), NodeSet::full(3));
 }
 
@@ -151,7 +151,7 @@ fn a_leader_starts_with_the_given_next_index_and_match_index() {
 fn an_entry_that_a_given_state_has_committed_is_not_called_doomed() {
     for given in ["n1 1 commit=1;n2 2;n3 2", "n1 1,1 commit=2;n2 1,2;n3 1,2"] {
         let session = run(&format!("cluster raft nodes=3; given {given}"));
-        assert_eq!(session.exact_outlook().err(), Some(Inexact::State), "{given}");
+        assert_eq!(session.exact_outlook().err(), Some(NoExactOutlook::State), "{given}");
     }
 }
 
@@ -181,7 +181,7 @@ fn a_state_that_cannot_occur_is_explained_and_still_runs() {
         assert!(show(&session, "guarantees").starts_with("This initial state cannot occur"), "{given}");
 
         // The logs are consistent if only a commit index is wrong.
-        let inexact = (!given.contains("commit")).then_some(Inexact::State);
+        let inexact = (!given.contains("commit")).then_some(NoExactOutlook::State);
         assert_eq!(session.exact_outlook().err(), inexact, "{given}");
     }
     for given in ["n1 1,2;n2 1,2;n3 1,3", "n1 1,2 term=2 vote=n2;n2 1,2 term=2 vote=n2;n3 1 term=2 vote=n2"] {
@@ -194,12 +194,12 @@ fn a_state_that_cannot_occur_is_explained_and_still_runs() {
 fn bugs_lost_disks_and_membership_changes_fall_back_to_the_bounded_search() {
     let committed = "fire n1 election; settle; request n1 x; settle";
     for (commands, why) in [
-        (format!("cluster raft break=forget-vote; {committed}"), Inexact::Bugs),
-        (format!("cluster raft; break forget-vote; {committed}; fix forget-vote"), Inexact::Bugs),
-        (format!("cluster raft; {committed}; crash n2; wipe n2"), Inexact::LostDisk),
-        (format!("cluster raft; {committed}; remove n3"), Inexact::Members),
-        (String::from("cluster raft; plant n1 log=1:a"), Inexact::State),
-        (String::from("cluster two-phase-commit"), Inexact::Protocol),
+        (format!("cluster raft break=forget-vote; {committed}"), NoExactOutlook::Bugs),
+        (format!("cluster raft; break forget-vote; {committed}; fix forget-vote"), NoExactOutlook::Bugs),
+        (format!("cluster raft; {committed}; crash n2; wipe n2"), NoExactOutlook::LostDisk),
+        (format!("cluster raft; {committed}; remove n3"), NoExactOutlook::Members),
+        (String::from("cluster raft; plant n1 log=1:a"), NoExactOutlook::State),
+        (String::from("cluster two-phase-commit"), NoExactOutlook::Protocol),
     ] {
         assert_eq!(run(&commands).exact_outlook().err(), Some(why), "{commands}");
     }
@@ -207,5 +207,7 @@ fn bugs_lost_disks_and_membership_changes_fall_back_to_the_bounded_search() {
     assert!(text.contains("in any run within these search bounds: timeouts: 1"), "{text}");
     assert!(text.contains("so this outlook comes from a bounded search"), "{text}");
     let outlook = run(&format!("cluster raft; {committed}; crash n1; cut n2-n3")).exact_outlook().unwrap();
-    assert!(matches!(&outlook.findings[..], [Finding::Entry(entry)] if entry.verdict == logs::Verdict::Safe));
+    assert!(
+        matches!(&outlook.findings[..], [ItemVerdict::Entry(entry)] if entry.verdict == logs::EntryStatus::Safe)
+    );
 }

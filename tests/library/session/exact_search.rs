@@ -1,13 +1,13 @@
 //! Checks exact verdicts against the message-level search, a plain search over logs, and random runs.
 
-use crate::common::random::Numbers;
-use crate::common::sessions::played;
+use crate::common::random::Rng;
+use crate::common::sessions::session_from_script;
 use crate::common::tier::by_tier;
 use std::collections::BTreeSet;
-use synod::model::{Activity, Datum, Event, Facts, Reading};
-use synod::protocol::raft::terms;
-use synod::search::exact::{ExactOutlook, Finding, ValueVerdict, acceptors, logs};
-use synod::search::outlook::{OutlookSearch, ProspectStatus, outlook_bounds};
+use synod::model::{Activity, Datum, Event, FactSource, Facts};
+use synod::protocol::raft::raft_record;
+use synod::search::exact::{ExactOutlook, ItemVerdict, ValueVerdict, acceptors, logs};
+use synod::search::outlook::{OutcomeStatus, OutlookSearch, outlook_bounds};
 use synod::search::{self, Bounds};
 use synod::session::Session;
 use synod::sim::Simulation;
@@ -22,7 +22,7 @@ fn copy(prefix: &[u64], log: &mut Vec<u64>) {
 }
 
 /// Logs that Raft can produce: in each term, an electable node appends entries and copies some prefixes.
-fn random_logs(nodes: usize, terms: u64, random: &mut Numbers) -> Logs {
+fn random_logs(nodes: usize, terms: u64, random: &mut Rng) -> Logs {
     let mut all = vec![Vec::new(); nodes];
     for term in 1..=terms {
         let leader = random.pick(&logs::electable(&all).iter().collect::<Vec<_>>()).unwrap().index();
@@ -40,7 +40,11 @@ fn given(all: &Logs, options: &str) -> Session {
         format!("n{} {}", place + 1, log.iter().map(u64::to_string).collect::<Vec<_>>().join(","))
     };
     let nodes: Vec<String> = all.iter().enumerate().map(node).collect();
-    played(&format!("cluster raft nodes={} option=batch=1 {options}\ngiven {}", all.len(), nodes.join("; ")))
+    session_from_script(&format!(
+        "cluster raft nodes={} option=batch=1 {options}\ngiven {}",
+        all.len(),
+        nodes.join("; ")
+    ))
 }
 
 /// Every log that can ever win, without any reduction.
@@ -67,16 +71,16 @@ fn winners(start: &Logs) -> BTreeSet<Vec<u64>> {
 #[test]
 fn the_reduced_search_agrees_with_trying_every_copy() {
     for seed in 0..by_tier(25, 3_000) {
-        let all = random_logs([3, 4, 5, 5][seed as usize % 4], by_tier(4, 6), &mut Numbers(seed));
+        let all = random_logs([3, 4, 5, 5][seed as usize % 4], by_tier(4, 6), &mut Rng(seed));
         let winners = winners(&all);
         for entry in
             logs::verdicts(&all).unwrap_or_else(|| panic!("{all:?}: {:?}", logs::contradiction(&all)))
         {
             let has_it = |log: &Vec<u64>| log.get(entry.index as usize - 1) == Some(&entry.term);
             let expected = match (winners.iter().all(has_it), winners.iter().any(has_it)) {
-                (true, _) => logs::Verdict::Safe,
-                (_, true) => logs::Verdict::AtRisk,
-                _ => logs::Verdict::Doomed,
+                (true, _) => logs::EntryStatus::Safe,
+                (_, true) => logs::EntryStatus::AtRisk,
+                _ => logs::EntryStatus::Doomed,
             };
             assert_eq!(entry.verdict, expected, "{all:?}: {entry:?}");
         }
@@ -85,9 +89,9 @@ fn the_reduced_search_agrees_with_trying_every_copy() {
 
 /// Whether a value is chosen, or for "a new value" one that has no verdict of its own.
 pub fn is_chosen(found: &ValueVerdict, outlook: &ExactOutlook, facts: &Facts) -> bool {
-    let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "chosen").unwrap();
-    let Reading::Outcome(read) = fact.read else { panic!("`chosen` is an outcome") };
-    read(&facts.ledger).items().unwrap().into_iter().any(|item| {
+    let fact = facts.profile.facts.iter().find(|fact| fact.signature.name == "chosen").unwrap();
+    let FactSource::SafetyHistory(read) = fact.source else { panic!("`chosen` is an outcome") };
+    read(&facts.safety).items().unwrap().into_iter().any(|item| {
         let (slot, value) = match item {
             Datum::Record(parts) => (parts[0].1.clone(), parts[1].1.clone()),
             value => (Datum::Nothing, value),
@@ -96,27 +100,27 @@ pub fn is_chosen(found: &ValueVerdict, outlook: &ExactOutlook, facts: &Facts) ->
             Datum::from(other.slot) == slot && other.value.clone().map(Datum::from) == Some(value.clone())
         };
         let is_listed =
-            outlook.findings.iter().any(|it| matches!(it, Finding::Value(other) if is_same(other)));
+            outlook.findings.iter().any(|it| matches!(it, ItemVerdict::Value(other) if is_same(other)));
         is_same(found) || found.value.is_none() && Datum::from(found.slot) == slot && !is_listed
     })
 }
 
 /// Whether an entry is in no log, or a value is chosen.
-pub fn has_happened(finding: &Finding, outlook: &ExactOutlook, facts: &Facts) -> bool {
+pub fn has_happened(finding: &ItemVerdict, outlook: &ExactOutlook, facts: &Facts) -> bool {
     match finding {
-        Finding::Entry(entry) => {
+        ItemVerdict::Entry(entry) => {
             facts.nodes.iter().all(|node| node.log().unwrap().term_at(entry.index) != Some(entry.term))
         }
-        Finding::Value(value) => is_chosen(value, outlook, facts),
+        ItemVerdict::Value(value) => is_chosen(value, outlook, facts),
         other => panic!("{other:?}"),
     }
 }
 
 /// Whether the run of a finding exists, violates nothing, and ends as promised.
-pub fn replays(finding: &Finding, outlook: &ExactOutlook) -> bool {
+pub fn replays(finding: &ItemVerdict, outlook: &ExactOutlook) -> bool {
     let (mut sim, time) = (outlook.from.fork(), outlook.from.time());
     outlook.run(finding).is_some_and(|events| {
-        events.iter().all(|event| sim.apply(event, time).is_ok_and(|step| step.broke.is_empty()))
+        events.iter().all(|event| sim.apply(event, time).is_ok_and(|step| step.violations.is_empty()))
             && has_happened(finding, outlook, &sim.facts())
     })
 }
@@ -125,7 +129,7 @@ pub fn replays(finding: &Finding, outlook: &ExactOutlook) -> bool {
 fn every_entry_that_is_not_safe_is_lost_in_its_run() {
     let options = ["", "option=prevote=on", "option=lease=on", "option=leader_noop=on", ""];
     for seed in 0..by_tier(10, 3_000) {
-        let all = random_logs(3 + seed as usize % 7, by_tier(5, 9), &mut Numbers(seed));
+        let all = random_logs(3 + seed as usize % 7, by_tier(5, 9), &mut Rng(seed));
         let session = given(&all, options[seed as usize % options.len()]);
         let outlook = session.exact_outlook().unwrap_or_else(|why| panic!("{why:?}\n{}", session.script()));
         for finding in outlook.findings.iter().filter(|finding| finding.has_run()) {
@@ -137,33 +141,33 @@ fn every_entry_that_is_not_safe_is_lost_in_its_run() {
 /// For each outcome that the message-level search decides: its name, its subject and whether it is reachable.
 fn searched(sim: &dyn Simulation, more: &[(&str, &str)]) -> Vec<(&'static str, String, bool)> {
     let mut bounds = Bounds { states: Some(by_tier(400, 100_000)), ..outlook_bounds(sim) };
-    more.iter().for_each(|(name, value)| search::set(&mut bounds, name, value).unwrap());
+    more.iter().for_each(|(name, value)| search::set_bound(&mut bounds, name, value).unwrap());
     let mut search = OutlookSearch::new(sim, bounds, 1);
     while search.advance(u64::MAX) {}
-    let all = search.outlook.prospects.iter().zip(&search.outlook.standings);
-    let decided = all.filter(|(_, status)| !matches!(status, ProspectStatus::NotSoon(_)));
-    decided.map(|(it, status)| (it.name, it.about.clone(), *status != ProspectStatus::Cannot)).collect()
+    let all = search.outlook.prospects.iter().zip(&search.outlook.statuses);
+    let decided = all.filter(|(_, status)| !matches!(status, OutcomeStatus::NotWithinDepth(_)));
+    decided.map(|(it, status)| (it.name, it.subject.clone(), *status != OutcomeStatus::Unreachable)).collect()
 }
 
 #[test]
 fn the_message_level_search_reaches_the_same_verdicts_for_entries() {
     let mut compared = 0;
     for seed in 0..by_tier(3, 60) {
-        let session = given(&random_logs(3, 3, &mut Numbers(seed)), "");
+        let session = given(&random_logs(3, 3, &mut Rng(seed)), "");
         let outlook = session.exact_outlook().unwrap();
         // A node that is behind needs one term to catch up and one to win.
         let max_term = session.facts().nodes.iter().map(|node| node.epoch).max().unwrap() + 1;
-        for (name, about, is_reachable) in searched(session.present(), &[("max-term", &max_term.to_string())])
+        for (name, about, is_reachable) in searched(session.cluster(), &[("max-term", &max_term.to_string())])
         {
             let is_meant =
                 |entry: &logs::EntryVerdict| about.starts_with(&format!("{}  {}:", entry.index, entry.term));
             let found =
-                outlook.findings.iter().find(|it| matches!(it, Finding::Entry(entry) if is_meant(entry)));
-            let Some(Finding::Entry(entry)) = found else { panic!("no verdict for {about}") };
+                outlook.findings.iter().find(|it| matches!(it, ItemVerdict::Entry(entry) if is_meant(entry)));
+            let Some(ItemVerdict::Entry(entry)) = found else { panic!("no verdict for {about}") };
             let expected = match name {
-                "committed" => entry.verdict != logs::Verdict::Doomed,
-                "lost" => entry.verdict != logs::Verdict::Safe,
-                _ => entry.verdict == logs::Verdict::Safe,
+                "committed" => entry.verdict != logs::EntryStatus::Doomed,
+                "lost" => entry.verdict != logs::EntryStatus::Safe,
+                _ => entry.verdict == logs::EntryStatus::Safe,
             };
             assert_eq!(is_reachable, expected, "{name} {about}\n{}", session.script());
             compared += 1;
@@ -176,13 +180,13 @@ fn the_message_level_search_reaches_the_same_verdicts_for_entries() {
 fn the_message_level_search_reaches_the_same_verdicts_for_values() {
     let mut compared = 0;
     for seed in 0..by_tier(3, 60) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let node = |node: usize| match random.below(3) {
             0 => format!("n{node}"),
             round => format!("n{node} {round}.{node}:v{node}"),
         };
         let nodes: Vec<String> = (1..=3).map(node).collect();
-        let session = played(&format!("cluster paxos nodes=3\ngiven {}", nodes.join("; ")));
+        let session = session_from_script(&format!("cluster paxos nodes=3\ngiven {}", nodes.join("; ")));
         let outlook = session.exact_outlook().unwrap();
         // The proposer with the highest promise outbids all others at once.
         let facts = session.facts();
@@ -190,11 +194,11 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
             .nodes
             .iter()
             .max_by_key(|node| node.field("promised").unwrap().to_string().replace('–', ""));
-        let mut sim = session.present().fork();
+        let mut sim = session.cluster().fork();
         sim.apply(&Event::Request(highest.unwrap().id, "fresh".into()), 0).unwrap();
         let reachable = searched(&*sim, &[("timeouts", "0"), ("drops", "0"), ("states", "20000")]);
         for finding in &outlook.findings {
-            let Finding::Value(found) = finding else { panic!("{finding:?}") };
+            let ItemVerdict::Value(found) = finding else { panic!("{finding:?}") };
             let name = found.value.clone().flatten().unwrap_or_else(|| "fresh".into());
             let is_reachable =
                 |name: &str| reachable.iter().find(|(_, about, _)| about == name).map(|it| it.2);
@@ -202,7 +206,7 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
             let Some((own, free)) = is_reachable(&name).zip(is_reachable("fresh")) else { continue };
             assert_eq!(
                 own || free,
-                found.verdict == acceptors::Verdict::Possible,
+                found.verdict == acceptors::ValueStatus::Possible,
                 "{name}\n{}",
                 session.script()
             );
@@ -213,14 +217,14 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
 }
 
 /// A random event, from a network that leaves many messages in flight for a long time.
-fn random_event(sim: &dyn Simulation, number: usize, random: &mut Numbers) -> Option<Event> {
+fn random_event(sim: &dyn Simulation, number: usize, random: &mut Rng) -> Option<Event> {
     let facts = sim.facts();
-    let leaders: Vec<_> = facts.nodes.iter().filter(|it| it.status.doing == Activity::Leads).collect();
-    let node = random.pick(&facts.config.all().collect::<Vec<_>>())?;
-    let of_kind = |is: fn(&Event) -> bool| sim.enabled().into_iter().filter(is).collect::<Vec<_>>();
+    let leaders: Vec<_> = facts.nodes.iter().filter(|it| it.status.activity == Activity::Leading).collect();
+    let node = random.pick(&facts.config.node_ids().collect::<Vec<_>>())?;
+    let of_kind = |is: fn(&Event) -> bool| sim.enabled_events().into_iter().filter(is).collect::<Vec<_>>();
     let messages = of_kind(|event| event.message().is_some());
     let events = match random.below(40) {
-        0..3 => of_kind(|event| matches!(event, Event::Fire(..))),
+        0..3 => of_kind(|event| matches!(event, Event::Timeout(..))),
         3..6 => {
             vec![Event::Request(random.pick(&leaders).map_or(node, |it| it.id), format!("v{number}").into())]
         }
@@ -234,23 +238,24 @@ fn random_event(sim: &dyn Simulation, number: usize, random: &mut Numbers) -> Op
 }
 
 /// Whether a later outlook, and the state that it describes, keep what a finding promised.
-fn is_kept(finding: &Finding, before: &ExactOutlook, after: &ExactOutlook) -> bool {
+fn is_kept(finding: &ItemVerdict, before: &ExactOutlook, after: &ExactOutlook) -> bool {
     let facts = after.from.facts();
     match finding {
-        Finding::Entry(entry) if entry.verdict != logs::Verdict::AtRisk => {
+        ItemVerdict::Entry(entry) if entry.verdict != logs::EntryStatus::AtRisk => {
             let later = after.findings.iter().find_map(|it| match it {
-                Finding::Entry(later) if (later.index, later.term) == (entry.index, entry.term) => {
+                ItemVerdict::Entry(later) if (later.index, later.term) == (entry.index, entry.term) => {
                     Some(later.verdict)
                 }
                 _ => None,
             });
-            let is_committed = terms(&facts.ledger).committed.term_at(entry.index) == Some(entry.term);
-            later.unwrap_or(logs::Verdict::Doomed) == entry.verdict
-                && (entry.verdict == logs::Verdict::Safe || !is_committed)
+            let is_committed =
+                raft_record(&facts.safety).longest_applied.term_at(entry.index) == Some(entry.term);
+            later.unwrap_or(logs::EntryStatus::Doomed) == entry.verdict
+                && (entry.verdict == logs::EntryStatus::Safe || !is_committed)
         }
-        Finding::Value(found) if found.verdict == acceptors::Verdict::Impossible => {
-            let revived = |later: &Finding| {
-                matches!(later, Finding::Value(later)
+        ItemVerdict::Value(found) if found.verdict == acceptors::ValueStatus::Impossible => {
+            let revived = |later: &ItemVerdict| {
+                matches!(later, ItemVerdict::Value(later)
                     if (later.slot, &later.value) == (found.slot, &found.value) && later.verdict != found.verdict)
             };
             !is_chosen(found, before, &facts) && !after.findings.iter().any(revived)
@@ -264,11 +269,11 @@ fn walk(protocol: &str, options: &[&str], seeds: u64) {
     let mut replayed = 0;
     for seed in 0..seeds {
         let (nodes, options) = ([3, 3, 5, 4][seed as usize % 4], options[seed as usize % options.len()]);
-        let mut session = played(&format!("cluster {protocol} nodes={nodes} {options}"));
-        let (mut random, mut before) = (Numbers(seed), session.exact_outlook().unwrap());
+        let mut session = session_from_script(&format!("cluster {protocol} nodes={nodes} {options}"));
+        let (mut random, mut before) = (Rng(seed), session.exact_outlook().unwrap());
         for number in 0..by_tier(70, 200) {
-            let Some(event) = random_event(session.present(), number, &mut random) else { continue };
-            session.act(&event, &mut |_| {}).ok();
+            let Some(event) = random_event(session.cluster(), number, &mut random) else { continue };
+            session.apply(&event, &mut |_| {}).ok();
             let after = session.exact_outlook().unwrap_or_else(|why| panic!("{why:?}\n{}", session.script()));
             for finding in &before.findings {
                 assert!(is_kept(finding, &before, &after), "{finding:?}\n{}", session.script());

@@ -21,7 +21,7 @@ pub fn run(session: &mut Session, script: &str) {
 /// The output of a command, with each sentence as its key and arguments.
 pub fn output(session: &mut Session, command: &str) -> String {
     let Outcome::Show(view) = session.read(command, &mut |_| {}).unwrap() else { panic!("{command}") };
-    session.show(view.as_ref(), &MessageCatalog::bare("")).unwrap()
+    session.show(view.as_ref(), &MessageCatalog::from_entries("")).unwrap()
 }
 
 /// Asserts that the output of `show` has all these parts, and returns it.
@@ -183,9 +183,9 @@ fn acceptances_with_another_ballot_are_mentioned() {
 #[test]
 fn a_search_that_was_stopped_does_not_report_that_nothing_exists() {
     let session = play("raft nodes=3");
-    let bounds = search::default_bounds_from(session.present());
-    let mut search = Search::new(session.present(), "violated|length > 0", &bounds, 1).unwrap();
+    let bounds = search::default_bounds_from(session.cluster());
+    let mut search = Search::new(session.cluster(), "violated|length > 0", &bounds, 1).unwrap();
     assert_eq!(search.advance(1).unwrap().end, None);
-    let answer = search.report().answer(&MessageCatalog::bare(""));
+    let answer = search.report().answer(&MessageCatalog::from_entries(""));
     assert!(answer.starts_with("search.incomplete"), "{answer}");
 }

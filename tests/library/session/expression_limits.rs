@@ -1,7 +1,7 @@
 //! Expressions that would run forever, fill the memory or overflow the stack are refused or answered at once, wherever
 //! expressions are allowed; so are similar commands.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use crate::common::stopwatch::Stopwatch;
 use crate::common::tier::{is_in_time, sample};
 use std::process::Output;
@@ -11,7 +11,7 @@ use synod::expr::{MAX_BYTES, MAX_TOKENS};
 use synod::i18n::Language;
 use synod::search::{self, Search};
 use synod::session::complete::complete;
-use synod::session::{Session, Stop};
+use synod::session::{CommandError, Session};
 
 /// The most processor time for any of them.
 const AT_ONCE: Duration = Duration::from_secs(1);
@@ -285,11 +285,11 @@ fn none_is_wrong(wrong: &[String]) {
     assert!(wrong.is_empty(), "{} are wrong:\n{}", wrong.len(), wrong.join("\n"));
 }
 
-fn said(stop: &Stop) -> String {
+fn said(stop: &CommandError) -> String {
     let words = Language::En.catalog();
     match stop {
-        Stop::Trouble(trouble) => words.format(&trouble.what),
-        Stop::False(failed_expectation) => words.format(&failed_expectation.what),
+        CommandError::Invalid(error) => words.format(&error.message),
+        CommandError::ExpectationFailed(failed_expectation) => words.format(&failed_expectation.message),
     }
 }
 
@@ -319,9 +319,9 @@ fn commands_and_searches_fail_or_finish_at_once() {
                 wrong.extend(timed(&line, "a line", read));
             }
             wrong.extend(timed(&text, "a search", || {
-                let search = Search::new(start.present(), &text, &bounds, 1);
+                let search = Search::new(start.cluster(), &text, &bounds, 1);
                 let end = search.and_then(|mut search| search.advance(u64::MAX));
-                end.err().map(|trouble| Language::En.catalog().format(&trouble.what))
+                end.err().map(|error| Language::En.catalog().format(&error.message))
             }));
             let line = format!("expect {text}");
             wrong.extend(timed(&line, "a completion", || {
@@ -337,7 +337,7 @@ fn commands_and_searches_fail_or_finish_at_once() {
 fn synod(folder: &tempfile::TempDir, arguments: &[&str]) -> (Output, Duration) {
     let start = Instant::now();
     let program = env!("CARGO_BIN_EXE_synod");
-    let mut command = isolated(if cfg!(unix) { "sh" } else { program });
+    let mut command = isolated_command(if cfg!(unix) { "sh" } else { program });
     if cfg!(unix) {
         let limited = format!("ulimit -v {MEMORY} 2>/dev/null; exec \"$@\"");
         command.args(["-c", &limited, "sh", program]);

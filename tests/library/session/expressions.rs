@@ -28,7 +28,7 @@ fn facts(protocol: &str) -> Facts {
 
 fn question(text: &str, facts: &Facts) -> CompiledExpr {
     CompiledExpr::new(text, facts.profile, facts.config.nodes)
-        .unwrap_or_else(|trouble| panic!("{text}: {trouble:?}"))
+        .unwrap_or_else(|error| panic!("{text}: {error:?}"))
 }
 
 /// The same facts for minijinja, copied completely.
@@ -240,8 +240,8 @@ fn errors_have_their_position() {
         ("violated == 'election_safety'", "error.text-and-list", 14, None),
         ("n1.log|length == '2'", "error.no-text", 19, None),
     ] {
-        let trouble = CompiledExpr::new(text, facts.profile, 3).unwrap_err();
-        let found = (&*trouble.what.key, trouble.column, trouble.nearest.as_deref());
+        let error = CompiledExpr::new(text, facts.profile, 3).unwrap_err();
+        let found = (&*error.message.key, error.column, error.suggestion.as_deref());
         assert_eq!(found, (key, Some(column), nearest), "{text}");
     }
     // Clients' texts, and keys that they choose, can be anything.
@@ -262,7 +262,7 @@ fn errors_have_their_position() {
         ("leaders_of('a')", "error.call"),
         ("nodes|map(attribute='command')", "error.fact"),
     ] {
-        assert_eq!(question(text, &facts).value(&facts).unwrap_err().what.key, key, "{text}");
+        assert_eq!(question(text, &facts).value(&facts).unwrap_err().message.key, key, "{text}");
     }
 }
 
@@ -294,10 +294,13 @@ fn an_expression_is_explained_by_its_operands() {
 #[test]
 fn expressions_about_long_logs_take_less_than_a_second() {
     let mut facts = facts("raft");
-    let entry =
-        |place: u64| synod::model::log::Entry { term: 1, command: Some(place.to_string().into()), serial: 0 };
+    let entry = |place: u64| synod::model::log::Entry {
+        term: 1,
+        command: Some(place.to_string().into()),
+        request_number: 0,
+    };
     let log: synod::model::log::Log = (0..5_000).map(entry).collect();
-    facts.ledger.told = log;
+    facts.safety.acknowledged = log;
     for (text, answered) in [
         ("told|length == 5000 and '77' in told", true),
         ("told|sort|last == '999'", true),

@@ -1,6 +1,6 @@
 //! The fates of requests hold in every continuation of a run, and "may still commit" has a run that does it.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::sessions::session_after;
 use crate::common::tier::{by_tier, in_parallel};
 use std::collections::{BTreeMap, BTreeSet};
@@ -8,7 +8,7 @@ use synod::i18n::Language;
 use synod::model::{Activity, Datum, Event, Facts, NodeId, Request};
 use synod::session::Session;
 use synod::sim::Simulation;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
@@ -22,7 +22,7 @@ fn session(lines: &str) -> Session {
 }
 
 fn table(session: &Session) -> String {
-    let view = Placed { text: "clients".into(), column: 1 };
+    let view = LocatedText { text: "clients".into(), column: 1 };
     session.show(Some(&view), Language::En.catalog()).unwrap()
 }
 
@@ -57,7 +57,8 @@ fn is_known_committed(request: &Request, facts: &Facts) -> bool {
     let command = Datum::from(request.command.clone());
     facts.nodes.iter().any(|node| match facts.profile.name {
         "raft" => {
-            request.is(node.log().unwrap().entry(request.ticket.index)) && node.is_final(request.ticket.index)
+            request.matches_entry(node.log().unwrap().entry(request.ticket.index))
+                && node.knows_committed(request.ticket.index)
         }
         "paxos" => node.field("decided") == Some(command.clone()),
         "multi-paxos" => {
@@ -80,13 +81,13 @@ fn fresh_command(facts: &Facts) -> String {
     }
 }
 
-fn random_command(facts: &Facts, random: &mut Numbers) -> String {
+fn random_command(facts: &Facts, random: &mut Rng) -> String {
     let node = random.one_of(&facts.nodes).id;
     let other = random.one_of(&facts.nodes).id;
     let leaders: Vec<NodeId> = facts.leaders().map(|leader| leader.id).collect();
-    let active = facts.nodes.iter().filter(|node| node.status.doing != Activity::Rests && node.up);
+    let active = facts.nodes.iter().filter(|node| node.status.activity != Activity::Following && node.up);
     let victim = random.pick(&active.map(|node| node.id).collect::<Vec<_>>()).unwrap_or(node);
-    let message = random.pick(&facts.messages).map(|flight| flight.letter.id());
+    let message = random.pick(&facts.messages).map(|flight| flight.message.id());
 
     // Most fates are open while a write has reached only some nodes.
     let is_spreading = facts.messages.iter().any(|flight| {
@@ -118,8 +119,8 @@ fn random_command(facts: &Facts, random: &mut Numbers) -> String {
 }
 
 /// Plays a few random rounds without a retry. In each, a random majority talks to one node.
-fn play_on(sim: &mut dyn Simulation, random: &mut Numbers, mut visit: impl FnMut(&Facts) -> bool) -> bool {
-    let all: Vec<NodeId> = sim.config().all().collect();
+fn play_on(sim: &mut dyn Simulation, random: &mut Rng, mut visit: impl FnMut(&Facts) -> bool) -> bool {
+    let all: Vec<NodeId> = sim.config().node_ids().collect();
     apply(sim, Event::Heal(None));
     for node in &all {
         apply(sim, Event::Restart(*node));
@@ -141,8 +142,9 @@ fn play_on(sim: &mut dyn Simulation, random: &mut Numbers, mut visit: impl FnMut
             apply(sim, Event::Restart(starter));
         }
         for _ in 0..2 {
-            let mut timeouts = sim.enabled().into_iter();
-            if let Some(timeout) = timeouts.find(|it| matches!(it, Event::Fire(node, ..) if *node == starter))
+            let mut timeouts = sim.enabled_events().into_iter();
+            if let Some(timeout) =
+                timeouts.find(|it| matches!(it, Event::Timeout(node, ..) if *node == starter))
             {
                 apply(sim, timeout);
             }
@@ -164,9 +166,9 @@ fn apply(sim: &mut dyn Simulation, event: Event) {
 }
 
 /// Delivers the messages between the nodes of a group, in a random order.
-fn deliver_within(sim: &mut dyn Simulation, group: &[NodeId], random: &mut Numbers) {
+fn deliver_within(sim: &mut dyn Simulation, group: &[NodeId], random: &mut Rng) {
     for _ in 0..200 {
-        let messages = sim.flights().into_iter().map(|flight| flight.letter);
+        let messages = sim.messages_in_flight().into_iter().map(|flight| flight.message);
         let within: Vec<_> =
             messages.filter(|it| group.contains(&it.from()) && group.contains(&it.to())).collect();
         let Some(message) = random.pick(&within) else { return };
@@ -174,19 +176,19 @@ fn deliver_within(sim: &mut dyn Simulation, group: &[NodeId], random: &mut Numbe
     }
 }
 
-fn can_commit(request: &Request, session: &Session, tries: usize, random: &mut Numbers) -> bool {
+fn can_commit(request: &Request, session: &Session, tries: usize, random: &mut Rng) -> bool {
     (0..tries)
-        .any(|_| play_on(&mut *session.present().fork(), random, |facts| is_known_committed(request, facts)))
+        .any(|_| play_on(&mut *session.cluster().fork(), random, |facts| is_known_committed(request, facts)))
 }
 
 /// Checks a claim against continuations of the run.
-fn check(claim: Claim, request: &Request, session: &Session, random: &mut Numbers) -> bool {
+fn check(claim: Claim, request: &Request, session: &Session, random: &mut Rng) -> bool {
     match claim {
         Claim::MayCommit => can_commit(request, session, 5_000, random),
         Claim::NeverCommits => !can_commit(request, session, by_tier(2, 20), random),
         Claim::Committed => {
             // Whatever happens first, the cluster ends up with it.
-            let mut sim = session.present().fork();
+            let mut sim = session.cluster().fork();
             play_on(&mut *sim, random, |_| false);
             (0..20).any(|_| play_on(&mut *sim, random, |facts| is_known_committed(request, facts)))
         }
@@ -197,7 +199,7 @@ fn check(claim: Claim, request: &Request, session: &Session, random: &mut Number
 fn check_random_runs(protocol: &str, expected: &[Claim]) {
     let runs = in_parallel(0..by_tier(12, 400), |seed| {
         let mut checked = Vec::new();
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let nodes = [3, 5, 3, 4][seed as usize % 4];
         let options = match protocol {
             "raft" if seed % 3 == 2 => "option=leader_noop=on",

@@ -1,12 +1,12 @@
 //! Whether a state that was set with `given` can occur. For Paxos, the verdicts are compared with all reachable states.
 
-use crate::common::sessions::played;
+use crate::common::sessions::session_from_script;
 use crate::common::tier::{by_tier, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::i18n::Language;
 use synod::model::text::join;
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 const VALUES: [&str; 3] = ["red", "blue", "green"];
 
@@ -114,7 +114,7 @@ fn assignments(nodes: usize, ballots: u8) -> Vec<Vec<Proposal>> {
 }
 
 fn show(session: &Session, view: &str) -> String {
-    session.show(Some(&Placed { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
+    session.show(Some(&LocatedText { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
 }
 
 /// Asserts the verdict on a state, and that the printed run of a possible one reaches it. A promise of 0 is omitted.
@@ -134,11 +134,11 @@ fn assert_verdict(accepted: &[Proposal], promised: &[u8], is_plain: bool, can_oc
         format!("n{node}{}{}", accepted.unwrap_or_default(), promised.unwrap_or_default())
     });
     let script = format!("cluster paxos nodes={nodes}\ngiven {}", join(parts, "; "));
-    let session = played(&script);
+    let session = session_from_script(&script);
     let printed = show(&session, "given");
-    assert_eq!(session.contradiction().is_none(), can_occur, "{script}\n{printed}");
+    assert_eq!(session.given_contradiction().is_none(), can_occur, "{script}\n{printed}");
     if can_occur {
-        let (given, reached) = (session.facts(), played(&printed).facts());
+        let (given, reached) = (session.facts(), session_from_script(&printed).facts());
         for ((given, reached), promised) in given.nodes.iter().zip(&reached.nodes).zip(promised) {
             let fields = ["accepted_ballot", "accepted_value"]
                 .into_iter()
@@ -216,21 +216,23 @@ fn every_given_state_gets_a_verdict_with_its_real_reason() {
         ("raft", "n1 term=2 leader; n2 term=2 vote=n3; n3 term=2 vote=n3", "leave only 1 node (n1)"),
         ("two-phase-commit", "n2 balance=10", "does not check whether"),
     ] {
-        let printed = show(&played(&format!("cluster {protocol} nodes=3\ngiven {given}")), "given");
+        let printed =
+            show(&session_from_script(&format!("cluster {protocol} nodes=3\ngiven {given}")), "given");
         assert!(printed.contains(verdict), "{given}: {printed}");
     }
 }
 
 #[test]
 fn the_outlook_warns_about_an_unreachable_state_or_offers_a_run() {
-    let outlook = |given: &str| show(&played(&format!("cluster paxos nodes=3\ngiven {given}")), "outlook");
+    let outlook =
+        |given: &str| show(&session_from_script(&format!("cluster paxos nodes=3\ngiven {given}")), "outlook");
     assert!(outlook("n1 1:red; n2 2:red; n3 3:green").starts_with("This initial state cannot occur."));
     assert!(outlook("n1 1:red; n2 3:red; n3 4:green").contains("`show given`"));
 }
 
 #[test]
 fn a_slot_that_is_marked_as_chosen_is_known_and_executed() {
-    let session = played(
+    let session = session_from_script(
         "cluster multi-paxos nodes=3\ngiven n1 1:x=1,1:x=2 chosen=1..2; n2 2:x=1,1:x=2\nexpect chosen|length == 2",
     );
     assert!(show(&session, "outlook").contains("marked as chosen"));
@@ -242,7 +244,9 @@ fn a_slot_that_is_marked_as_chosen_is_known_and_executed() {
 
 #[test]
 fn a_typed_state_may_not_show_whether_a_value_was_chosen() {
-    let answer = |given: &str| show(&played(&format!("cluster paxos nodes=3\ngiven {given}")), "why chosen");
+    let answer = |given: &str| {
+        show(&session_from_script(&format!("cluster paxos nodes=3\ngiven {given}")), "why chosen")
+    };
     assert!(answer("n1 1.1:red; n2 2.2:red; n3 promised=2.2").contains("do not show whether"));
     assert!(answer("n1 1.1:red; n2 2.2:blue").contains("No value has been chosen"));
 }
@@ -258,7 +262,7 @@ fn errors_quote_what_was_typed_and_give_the_reason() {
         ("paxos", "n1 1,1,2", "`1,1,2` is not a proposal"),
         ("multi-paxos", "n1 1:a chosen=2", "slot 2 is chosen without its value"),
     ] {
-        let error = played(&format!("cluster {protocol}"))
+        let error = session_from_script(&format!("cluster {protocol}"))
             .read(&format!("given {given}"), &mut |_| {})
             .unwrap_err()
             .to_string();
@@ -268,12 +272,13 @@ fn errors_quote_what_was_typed_and_give_the_reason() {
 
 #[test]
 fn a_typed_slot_may_not_show_whether_a_value_was_chosen() {
-    let session = played("cluster multi-paxos nodes=3\ngiven n1 1.1:a,1.1:b; n2 2.2:a; n3 promised=2.2");
+    let session =
+        session_from_script("cluster multi-paxos nodes=3\ngiven n1 1.1:a,1.1:b; n2 2.2:a; n3 promised=2.2");
     assert!(
         show(&session, "why-not decide n3 1").contains("do not show whether a value was chosen in slot 1")
     );
     assert!(show(&session, "why-not decide n3 2").contains("No value is chosen in slot 2"));
-    let session = played("cluster paxos nodes=3\ngiven n1 1.1:red; n2 2.2:red; n3 promised=2.2");
+    let session = session_from_script("cluster paxos nodes=3\ngiven n1 1.1:red; n2 2.2:red; n3 promised=2.2");
     assert!(show(&session, "cluster").starts_with("the given states do not show"));
     assert!(show(&session, "why-not decide n3").contains("known to have accepted"));
 }
@@ -281,20 +286,21 @@ fn a_typed_slot_may_not_show_whether_a_value_was_chosen() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn states_of_five_acceptors_always_get_a_verdict() {
-    let mut random = crate::common::random::Numbers(5);
+    let mut random = crate::common::random::Rng(5);
     for _ in 0..by_tier(5, 2000) {
         let rounds = random.pick(&[5, 1000]).unwrap();
         let acceptor =
             |node| format!("n{node} {}.{node}:{}", 1 + random.below(rounds), VALUES[random.below(3)]);
         let given = join((1..=5).map(acceptor).collect::<Vec<_>>(), "; ");
-        let verdict = show(&played(&format!("cluster paxos nodes=5\ngiven {given}")), "given");
+        let verdict = show(&session_from_script(&format!("cluster paxos nodes=5\ngiven {given}")), "given");
         assert!(!verdict.contains("could not check"), "{given}");
     }
 }
 
 #[test]
 fn an_entry_that_is_given_as_committed_is_not_committed_again() {
-    let session = played("cluster raft nodes=3\ngiven n1 1,1 leader commit=1; n2 1,1\nrun 200ms");
+    let session =
+        session_from_script("cluster raft nodes=3\ngiven n1 1,1 leader commit=1; n2 1,1\nrun 200ms");
     assert!(show(&session, "why commit n1").contains("has been 2"));
     assert_eq!(show(&session, "why commit n1 1"), "n1 had already committed entry 1 in the initial state.\n");
 }
@@ -311,7 +317,10 @@ fn all_slots_share_one_budget_and_a_hard_one_hides_no_contradiction() {
         let script =
             format!("cluster multi-paxos nodes=9\ngiven {}", acceptors.collect::<Vec<_>>().join("; "));
         let stopwatch = Stopwatch::start();
-        (crate::common::sessions::played(&script).contradiction().is_some(), stopwatch.used())
+        (
+            crate::common::sessions::session_from_script(&script).given_contradiction().is_some(),
+            stopwatch.used(),
+        )
     };
 
     let (is_refuted, one_slot) = verdict(1, |_| "-".into());

@@ -1,20 +1,20 @@
 //! The runs that lead to given Raft logs. Every printed script is played again here, and checked against its comments.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::Seed;
-use crate::common::sessions::{played, session};
+use crate::common::sessions::{session, session_from_script};
 use crate::common::tier::by_tier;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use synod::i18n::Language;
-use synod::model::event::Groups;
+use synod::model::event::PartitionGroups;
 use synod::model::text::join;
 use synod::model::{Event, Facts, NodeId, NodeSet};
 use synod::protocol::raft::ELECTION;
 use synod::protocol::raft::message::APPEND;
 use synod::session::Session;
 use synod::sim::Simulation;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 const FIGURE_7: &str = "n1 1,1,1,4,4,5,5,6,6,6; n2 1,1,1,4,4,5,5,6,6; n3 1,1,1,4; n4 1,1,1,4,4,5,5,6,6,6,6; \
     n5 1,1,1,4,4,5,5,6,6,6,7,7; n6 1,1,1,4,4,4,4; n7 1,1,1,2,2,2,3,3,3,3,3";
@@ -46,11 +46,11 @@ pub(super) fn nodes_of(facts: &Facts) -> Vec<Node> {
 }
 
 pub(super) fn show(session: &Session, view: &str, language: Language) -> String {
-    session.show(Some(&Placed { text: view.into(), column: 1 }), language.catalog()).unwrap()
+    session.show(Some(&LocatedText { text: view.into(), column: 1 }), language.catalog()).unwrap()
 }
 
 fn answer(cluster: &str, given: &str) -> String {
-    show(&played(&format!("cluster raft {cluster}\ngiven {given}")), "given", Language::En)
+    show(&session_from_script(&format!("cluster raft {cluster}\ngiven {given}")), "given", Language::En)
 }
 
 fn comments(script: &str) -> Vec<&str> {
@@ -165,7 +165,7 @@ fn assert_comment_holds(comment: &str, passage: &Passage<'_>) {
 fn replay(script: &str) -> Vec<Node> {
     let mut passages =
         script.trim_start_matches("# ").split("\n# ").map(|passage| Vec::from_iter(passage.lines()));
-    let mut session = played(passages.next().unwrap()[1]);
+    let mut session = session_from_script(passages.next().unwrap()[1]);
     let mut described = BTreeSet::new();
     let mut leaderless = BTreeSet::new();
     let mut network = "heal";
@@ -219,7 +219,7 @@ impl Drop for Case<'_> {
 fn is_confirmed(cluster: &str, given: &str) -> bool {
     let input = format!("cluster raft {cluster}\ngiven {given}");
     let _case = Case(&input);
-    let session = played(&input);
+    let session = session_from_script(&input);
     let script = show(&session, "given", Language::En);
     if !script.starts_with('#') {
         assert!(!script.contains("can occur"), "{script}");
@@ -264,7 +264,7 @@ fn the_comments_answer_the_homework_in_each_language() {
     let given = "n1 5,6,7; n2 5,8; n3 5,8";
     assert!(is_confirmed("nodes=3", given));
 
-    let session = played(&format!("cluster raft nodes=3\ngiven {given}"));
+    let session = session_from_script(&format!("cluster raft nodes=3\ngiven {given}"));
     let [english, chinese] = [Language::En, Language::Zh].map(|language| show(&session, "given", language));
     assert_eq!(
         comments(&english)[1..7],
@@ -278,7 +278,7 @@ fn the_comments_answer_the_homework_in_each_language() {
         ]
     );
     assert_eq!(comments(&chinese)[3], "任期 5：n1 与其他所有节点断开，追加条目 1。");
-    assert_eq!(played(&english).script(), played(&chinese).script());
+    assert_eq!(session_from_script(&english).script(), session_from_script(&chinese).script());
     assert!(show(&session, "outlook", Language::En).contains("`show given`"));
 }
 
@@ -336,17 +336,17 @@ fn nine_nodes_with_a_hundred_terms_get_a_run() {
 }
 
 /// An event of a run with many elections, partitions and crashes, which loses this percentage of AppendEntries.
-fn random_event(sim: &dyn Simulation, loss: usize, random: &mut Numbers) -> Event {
-    let nodes: Vec<NodeId> = sim.config().all().collect();
+fn random_event(sim: &dyn Simulation, loss: usize, random: &mut Rng) -> Event {
+    let nodes: Vec<NodeId> = sim.config().node_ids().collect();
     let node = random.one_of(&nodes);
-    if let Some(oldest) = sim.oldest() {
-        let flights = sim.flights();
-        let first = &flights[0].letter;
+    if let Some(oldest) = sim.oldest_message_event() {
+        let flights = sim.messages_in_flight();
+        let first = &flights[0].message;
         if first.kind() == &APPEND && random.below(100) < loss {
             return Event::Drop(first.id());
         }
 
-        let any = random.one_of(&flights).letter.id();
+        let any = random.one_of(&flights).message.id();
         match random.below(20) {
             0 => return Event::Drop(any),
             1 => return Event::Deliver(any),
@@ -356,26 +356,26 @@ fn random_event(sim: &dyn Simulation, loss: usize, random: &mut Numbers) -> Even
     }
 
     match random.below(12) {
-        0..=3 => Event::Fire(node, &ELECTION, None),
+        0..=3 => Event::Timeout(node, &ELECTION, None),
         4 => {
             let (one, other): (Vec<_>, Vec<_>) = nodes.iter().partition(|_| random.below(4) == 0);
-            Event::Partition(Groups(vec![one.into_iter().collect(), other.into_iter().collect()]))
+            Event::Partition(PartitionGroups(vec![one.into_iter().collect(), other.into_iter().collect()]))
         }
         5 if sim.node(node).up => Event::Crash(node),
         5..=8 => Event::Restart(nodes.into_iter().find(|node| !sim.node(*node).up).unwrap_or(node)),
         _ => {
             let leaders: Vec<NodeId> = sim.facts().leaders().map(|leader| leader.id).collect();
-            Event::Request(random.pick(&leaders).unwrap_or(node), format!("x={}", sim.step()).into())
+            Event::Request(random.pick(&leaders).unwrap_or(node), format!("x={}", sim.step_count()).into())
         }
     }
 }
 
 /// The nodes at the end of a random run in which something was written.
-pub(super) fn random_state(random: &mut Numbers) -> Vec<Node> {
+pub(super) fn random_state(random: &mut Rng) -> Vec<Node> {
     let size = 3 + random.below(5);
     let batch = random.one_of(&["batch=off", "batch=1"]);
     let loss = random.one_of(&[20, 50, 70, 90]);
-    let mut sim = session("raft", &[("nodes", &size.to_string()), ("option", batch)]).present().fork();
+    let mut sim = session("raft", &[("nodes", &size.to_string()), ("option", batch)]).cluster().fork();
     loop {
         for _ in 0..size * (20 + random.below(130)) {
             // An event that is impossible at this moment is refused.
@@ -404,7 +404,7 @@ fn notation(nodes: &[Node], mut is_detailed: impl FnMut() -> bool) -> String {
 }
 
 /// Changes one node. Values are left to `given`, because different ones would refute most changes at once.
-pub(super) fn mutate(nodes: &mut [Node], random: &mut Numbers) {
+pub(super) fn mutate(nodes: &mut [Node], random: &mut Rng) {
     let other = random.below(nodes.len());
     let other_log = nodes[other].log.clone();
     let node = &mut nodes[random.below(nodes.len())];
@@ -425,7 +425,7 @@ pub(super) fn mutate(nodes: &mut [Node], random: &mut Numbers) {
 
 /// `SYNOD_MONKEY_SEED` chooses other runs, and `--nocapture` shows the counts.
 fn check_random_runs(runs: usize) {
-    let mut random = Numbers(Seed::new_or(1).number);
+    let mut random = Rng(Seed::new_or(1).number);
     let (mut diverging, mut logs, mut states, mut mutants) = (0, 0, 0, 0);
     for _ in 0..runs {
         let mut nodes = random_state(&mut random);

@@ -1,6 +1,6 @@
 //! A guarantee that several protocols share is stated in the terms of the protocol that runs.
 
-use crate::common::sessions::{played, session};
+use crate::common::sessions::{session, session_from_script};
 use synod::i18n::Language;
 use synod::session::{Outcome, Session};
 
@@ -13,7 +13,7 @@ fn statement(session: &mut Session, id: &str, language: Language) -> String {
 
 #[test]
 fn multi_paxos_speaks_of_slots_and_allows_no_ops() {
-    let mut log = played(
+    let mut log = session_from_script(
         "cluster multi-paxos nodes=3
         write n1 x=1
         settle

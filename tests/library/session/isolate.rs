@@ -1,7 +1,7 @@
 //! `isolate` adds to the cuts of a run, except in a lesson file.
 
-use crate::common::random::Numbers;
-use crate::common::sessions::played;
+use crate::common::random::Rng;
+use crate::common::sessions::session_from_script;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use synod::lesson::{Lesson, check};
@@ -12,8 +12,8 @@ use synod::model::NodeId;
 fn isolate_cuts_the_links_of_its_nodes_and_changes_no_other() {
     let others = ["heal", "cut n1>n2", "cut n3-n4", "heal n1-n2", "partition n1,n4 | n2 | n3"];
     let lists = ["n1", "n2", "n3", "n4", "n1,n2", "n2,n3,n4", "n1,n2,n3,n4"];
-    let mut random = Numbers(1);
-    let mut session = played("cluster raft nodes=4");
+    let mut random = Rng(1);
+    let mut session = session_from_script("cluster raft nodes=4");
     for _ in 0..100 {
         // Healing a link that works is refused.
         let _ = session.read(random.one_of(&others), &mut |_| {});
@@ -30,30 +30,31 @@ fn isolate_cuts_the_links_of_its_nodes_and_changes_no_other() {
 
     let saved = session.script();
     assert!(!saved.contains("isolate"));
-    assert_eq!(played(&saved).facts().cuts, session.facts().cuts);
+    assert_eq!(session_from_script(&saved).facts().cut_links, session.facts().cut_links);
 }
 
 #[test]
 fn a_script_that_names_its_format_replays_as_it_ran() {
-    let cuts =
-        |script: &str| played(&format!("cluster raft nodes=3 format=5\n{script}")).facts().cuts.clone();
+    let cuts = |script: &str| {
+        session_from_script(&format!("cluster raft nodes=3 format=5\n{script}")).facts().cut_links.clone()
+    };
     assert_eq!(cuts("isolate n3\nisolate n1"), cuts("partition n1 | n2,n3"));
 }
 
 #[test]
 fn a_measurement_keeps_the_earlier_cuts() {
     let lines = ["timeout n1", "settle", "isolate n2", "isolate n3", "write n1 x=1", "settle"];
-    let plan = Plan::new(played("cluster raft nodes=3").setup(), &[], 2).unwrap();
+    let plan = Plan::new(session_from_script("cluster raft nodes=3").setup(), &[], 2).unwrap();
     let values = plan.play(&lines, "n1.commitIndex", 1, &AtomicUsize::new(0)).unwrap();
-    assert_eq!(plan.distributions(&values)[0].ranks, Some([0.0; 4]));
+    assert_eq!(plan.distributions(&values)[0].quantiles, Some([0.0; 4]));
 }
 
 /// The claims of the lesson held in 0.16, where the second `isolate` healed the first.
 #[test]
 fn a_lesson_keeps_the_old_meaning_and_gets_a_warning_where_that_differs() {
     let source = include_str!("../../fixtures/v0.16.0/isolate-lesson.toml");
-    let (lesson, proof) = check::read(source.as_bytes(), 1);
-    assert!(proof.faults.is_empty(), "{:?}", proof.faults);
+    let (lesson, proof) = check::check_file(source.as_bytes(), 1);
+    assert!(proof.problems.is_empty(), "{:?}", proof.problems);
 
     let warnings = check::warnings(&lesson.unwrap());
     let lines: Vec<&str> =
@@ -65,5 +66,5 @@ fn a_lesson_keeps_the_old_meaning_and_gets_a_warning_where_that_differs() {
     assert!(warnings[0].to_string().contains("`partition n3 | n1,n2`"), "{}", warnings[0]);
 
     let explicit = source.replace("isolate n3", "partition n3 | n1,n2").replace("nodes=3,5", "nodes=3");
-    assert!(check::warnings(&Arc::new(Lesson::read(explicit.as_bytes()).unwrap())).is_empty());
+    assert!(check::warnings(&Arc::new(Lesson::parse(explicit.as_bytes()).unwrap())).is_empty());
 }

@@ -1,9 +1,9 @@
 //! Commands mean what they look like, whatever input method or document they came from.
 
-use crate::common::sessions::played;
+use crate::common::sessions::session_from_script;
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::sim::script::{ALL_FORMS, Placed};
+use synod::sim::script::{ALL_FORMS, LocatedText};
 
 fn session(protocol: &str) -> Session {
     let script = format!("cluster {protocol} nodes=5");
@@ -85,7 +85,7 @@ fn every_documented_command_takes_the_names_of_exam_papers() {
     assert_eq!(meaning(&session, "request S1 members=S1,S2"), "request n1 members=S1,S2");
 
     let show = |view: &str| {
-        let view = Placed { text: view.into(), column: 1 };
+        let view = LocatedText { text: view.into(), column: 1 };
         session.show(Some(&view), Language::En.catalog()).unwrap()
     };
     for view in ["n2", "why n2", "why-not commit n2 1"] {
@@ -96,7 +96,7 @@ fn every_documented_command_takes_the_names_of_exam_papers() {
 #[test]
 fn a_log_can_be_typed_as_it_is_printed() {
     let logs = |command: &str| {
-        let session = played(&format!("cluster raft nodes=3\n{command}"));
+        let session = session_from_script(&format!("cluster raft nodes=3\n{command}"));
         Vec::from_iter(session.facts().nodes.iter().map(|node| node.log().unwrap().entries()))
     };
     for (typed, meant) in [

@@ -3,7 +3,7 @@
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
 use synod::session::{Session, describe};
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 const COMMITTED: &str = "fire n1 election; settle; request n1 x=1; settle";
 /// Slot 2 is open and slot 3 is chosen.
@@ -22,7 +22,7 @@ fn printed(cluster: &str, commands: &str, view: &str) -> String {
     if view.is_empty() {
         events
     } else {
-        run.show(Some(&Placed { text: view.into(), column: 1 }), catalog).unwrap()
+        run.show(Some(&LocatedText { text: view.into(), column: 1 }), catalog).unwrap()
     }
 }
 

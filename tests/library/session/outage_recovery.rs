@@ -5,10 +5,10 @@ use crate::common::tier::by_tier;
 use proptest::prelude::*;
 use synod::catalog::{Setup, protocol};
 use synod::model::{Event, MAX_NODES, NodeSet};
-use synod::search::outlook::{Outlook, OutlookSearch, Prospect, ProspectStatus};
-use synod::search::{self, Bounds, Search, SearchEnd, Verdict};
+use synod::search::outlook::{OutcomeStatus, Outlook, OutlookSearch, PossibleOutcome};
+use synod::search::{self, Bounds, DeadEndVerdict, Search, SearchEnd};
 use synod::session::Session;
-use synod::why::{NonEvent, Past};
+use synod::why::{CausalHistory, NonEvent};
 
 /// The state limit of a search; above it, there is no prediction.
 const STATES: u64 = by_tier(3_000, 60_000);
@@ -24,16 +24,16 @@ fn lift(session: &mut Session) {
     facts.paused().iter().for_each(|node| read(session, &format!("resume {node}")));
     read(session, "heal");
     for flight in facts.messages.iter().filter(|flight| flight.held) {
-        session.act(&Event::Release(flight.letter.id()), &mut |_| {}).unwrap();
+        session.apply(&Event::Release(flight.message.id()), &mut |_| {}).unwrap();
     }
 }
 
 /// Whether the cluster makes progress with this many more requests; `None` if unknown.
 fn gets_on(session: &Session, requests: u64) -> Option<bool> {
     let bounds = search::dead_end_bounds(session.setup().profile());
-    let asked = NodeSet::full(MAX_NODES);
-    let bounds = Bounds { states: Some(STATES), requests: Some(requests), asked, ..bounds };
-    let mut search = Search::dead_end(session.present(), &bounds, 1).unwrap();
+    let request_targets = NodeSet::full(MAX_NODES);
+    let bounds = Bounds { states: Some(STATES), requests: Some(requests), request_targets, ..bounds };
+    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
     match search.advance(u64::MAX).unwrap().end {
         Some(SearchEnd::Found) => Some(true),
         Some(SearchEnd::Exhausted) => Some(false),
@@ -41,27 +41,27 @@ fn gets_on(session: &Session, requests: u64) -> Option<bool> {
     }
 }
 
-fn verdict(session: &Session) -> Verdict {
-    let bounds = Bounds { states: Some(STATES), ..search::dead_end_bounds_from(session.present()) };
-    let mut search = Search::dead_end(session.present(), &bounds, 1).unwrap();
+fn verdict(session: &Session) -> DeadEndVerdict {
+    let bounds = Bounds { states: Some(STATES), ..search::dead_end_bounds_from(session.cluster()) };
+    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     search.verdict()
 }
 
 fn outlook(session: &Session) -> Outlook {
-    let bounds = Bounds { states: Some(STATES), ..search::outlook::outlook_bounds(session.present()) };
-    let mut lookout = OutlookSearch::new(session.present(), bounds, 1);
+    let bounds = Bounds { states: Some(STATES), ..search::outlook::outlook_bounds(session.cluster()) };
+    let mut lookout = OutlookSearch::new(session.cluster(), bounds, 1);
     while lookout.advance(u64::MAX) {}
     lookout.outlook
 }
 
 /// The prospects that an outage prevents, each with the sentence that names it.
 fn barred(session: &Session) -> Vec<(String, String)> {
-    let (facts, mut past) = (session.facts(), Past::new(session.history()));
-    let all = facts.nodes.iter().flat_map(|node| NonEvent::open(&facts, Some(node.id)));
+    let (facts, mut past) = (session.facts(), CausalHistory::new(session.history()));
+    let all = facts.nodes.iter().flat_map(|node| NonEvent::applicable(&facts, Some(node.id)));
     let all: Vec<NonEvent> = all.collect();
     let answers = all.into_iter().flat_map(|question| {
-        let says = question.answer(&mut past, &facts).says;
+        let says = question.answer(&mut past, &facts).sentences;
         says.into_iter().map(move |says| (question.to_string(), says.key.to_string()))
     });
     let names = ["why-not.down", "why-not.paused", "why-not.cut"];
@@ -101,28 +101,28 @@ proptest! {
         let mut session = troubled(if raft { "raft" } else { "paxos" }, lines);
         let (said, ahead, barred_before) = (verdict(&session), outlook(&session), barred(&session));
         // The search for a dead end and the outlook must agree.
-        let can = |(what, stands): (&Prospect, &ProspectStatus)| what.wanted && matches!(stands, ProspectStatus::Can(_));
-        if ahead.prospects.iter().zip(&ahead.standings).any(can) {
-            prop_assert!(matches!(said, Verdict::Alive(_) | Verdict::Unknown), "{said:?}");
+        let can = |(what, stands): (&PossibleOutcome, &OutcomeStatus)| what.is_desirable && matches!(stands, OutcomeStatus::Reachable(_));
+        if ahead.prospects.iter().zip(&ahead.statuses).any(can) {
+            prop_assert!(matches!(said, DeadEndVerdict::Alive(_) | DeadEndVerdict::Unknown), "{said:?}");
         }
         let asked_during = gets_on(&session, 1);
         lift(&mut session);
         match said {
-            Verdict::Stuck(_) => prop_assert!(gets_on(&session, 0) != Some(false)),
-            Verdict::Closed(_) => {
+            DeadEndVerdict::StuckDuringOutage(_) => prop_assert!(gets_on(&session, 0) != Some(false)),
+            DeadEndVerdict::UnavailableDuringOutage(_) => {
                 prop_assert!(asked_during != Some(true) && gets_on(&session, 1) != Some(false));
             }
-            Verdict::Idle => prop_assert!(asked_during != Some(false)),
-            Verdict::Dead => prop_assert!(false, "no right protocol has a dead end"),
-            Verdict::Alive(_) | Verdict::Unknown => {}
+            DeadEndVerdict::Idle => prop_assert!(asked_during != Some(false)),
+            DeadEndVerdict::Dead => prop_assert!(false, "no right protocol has a dead end"),
+            DeadEndVerdict::Alive(_) | DeadEndVerdict::Unknown => {}
         }
         let after = outlook(&session);
         for (place, what) in ahead.prospects.iter().enumerate() {
-            let same = after.prospects.iter().position(|other| (other.name, &other.about) == (what.name, &what.about));
-            let now = same.map(|same| after.standings[same]);
-            match ahead.standings[place] {
-                ProspectStatus::Waits => prop_assert!(matches!(now, Some(ProspectStatus::Can(_) | ProspectStatus::NotSoon(_)))),
-                ProspectStatus::Cannot => prop_assert!(!matches!(now, Some(ProspectStatus::Can(_))), "{what:?}"),
+            let same = after.prospects.iter().position(|other| (other.name, &other.subject) == (what.name, &what.subject));
+            let now = same.map(|same| after.statuses[same]);
+            match ahead.statuses[place] {
+                OutcomeStatus::AfterOutage => prop_assert!(matches!(now, Some(OutcomeStatus::Reachable(_) | OutcomeStatus::NotWithinDepth(_)))),
+                OutcomeStatus::Unreachable => prop_assert!(!matches!(now, Some(OutcomeStatus::Reachable(_))), "{what:?}"),
                 _ => {}
             }
         }

@@ -59,7 +59,7 @@ fn a_run_begins_with_the_logs_of_an_exam_paper() {
     session.read("given n1 1,2 leader commit=1; n2 1", &mut |_| {}).unwrap();
     let facts = session.facts();
     assert_eq!((facts.leaders().count(), log(&session, 4), session.history().len()), (1, "".into(), 0));
-    assert!(facts.nodes[0].is_final(1) && !facts.nodes[0].is_final(2));
+    assert!(facts.nodes[0].knows_committed(1) && !facts.nodes[0].knows_committed(2));
     session.read("run 200ms", &mut |_| {}).unwrap();
     assert_eq!(log(&session, 2), log(&session, 0), "the leader goes on from there");
     let script = session.script();
@@ -81,8 +81,8 @@ fn invalid_logs_are_refused_at_the_wrong_word() {
         ("given n1 1 commit=2", 12),
     ] {
         match session.read(line, &mut |_| {}) {
-            Err(synod::session::Stop::Trouble(trouble)) => {
-                assert_eq!(trouble.column.unwrap_or(0), column, "{line} {trouble:?}");
+            Err(synod::session::CommandError::Invalid(error)) => {
+                assert_eq!(error.column.unwrap_or(0), column, "{line} {error:?}");
             }
             other => panic!("{line}: {other:?}"),
         }
@@ -135,12 +135,12 @@ fn the_leader_of_a_term_was_elected_by_a_majority() {
         for line in ["fire n5 election", "settle", "fire n3 election", "settle", "fire n2 election", "settle"]
         {
             session.read(line, &mut |_| {}).unwrap();
-            assert!(session.facts().ledger.violations.is_empty(), "{given}: {line}");
+            assert!(session.facts().safety.violations.is_empty(), "{given}: {line}");
         }
         assert!(session.facts().leaders().all(|leader| leader.epoch > 4), "{given}");
     }
     let session = session_after("raft", &[], &["given n1 1,4 leader; n2 1 term=1; n3 1 term=1"]);
-    assert_eq!(session.contradiction().unwrap().key, "given.votes");
+    assert_eq!(session.given_contradiction().unwrap().key, "given.votes");
 }
 
 #[test]

@@ -18,7 +18,7 @@ fn show(session: &mut Session, view: &str) -> Result<String, String> {
     let Ok(Outcome::Show(view)) = session.read(&format!("show {view}"), &mut |_| {}) else {
         panic!("{view}")
     };
-    session.show(view.as_ref(), english()).map_err(|error| error.what.key.into())
+    session.show(view.as_ref(), english()).map_err(|error| error.message.key.into())
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn the_heading_of_each_column_is_a_fact() {
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let facts = play(&format!("{} nodes=3", profile.name)).facts();
         let columns = profile.columns(&facts.config).into_iter().map(|column| column.field);
-        for field in columns.chain(profile.node_facts()) {
+        for field in columns.chain(profile.fact_fields()) {
             let heading = english().field(field).replace(' ', "_");
             for node in ["n1", "nodes[0]"] {
                 let expression = CompiledExpr::new(&format!("{node}.{heading}"), profile, 3);
@@ -65,7 +65,7 @@ fn a_heading_has_the_value_of_its_field() {
 fn the_title_of_each_view_can_be_shown() {
     // The verdicts are the result of a long search, which `synod what-if` prints.
     let panes = Pane::ALL.into_iter().filter(|pane| *pane != Pane::Verdicts).map(Pane::title);
-    let printed = VIEWS.iter().filter(|view| view.in_lab).map(|view| format!("pane.{}", view.name));
+    let printed = VIEWS.iter().filter(|view| view.is_in_lab_menu).map(|view| format!("pane.{}", view.name));
 
     let mut session = play(&format!("{BUSY}; back; branch other"));
     for key in panes.chain(printed).chain([String::from("keys.sequence")]) {

@@ -3,13 +3,13 @@
 use super::explanations::{output, play, run, shows};
 use crate::common::tier::by_tier;
 use synod::search::{self, Search, SearchEnd};
-use synod::session::{Session, Stop};
+use synod::session::{CommandError, Session};
 
 const CLUSTER: &str = "paxos nodes=5 option=acceptors=3";
 
 fn search_end(session: &Session, query: &str) -> Option<SearchEnd> {
-    let request = search::read(query, session.present()).unwrap();
-    Search::begin(session.present(), &request, 1).unwrap().advance(u64::MAX).unwrap().end
+    let request = search::parse(query, session.cluster()).unwrap();
+    Search::begin(session.cluster(), &request, 1).unwrap().advance(u64::MAX).unwrap().end
 }
 
 #[test]
@@ -33,8 +33,10 @@ fn an_impossible_command_gives_its_reason_and_changes_nothing() {
         ("cluster option=acceptors=259", "error.many-acceptors"),
         ("cluster option=acceptors", "error.option-value"),
     ] {
-        let Err(Stop::Trouble(error)) = session.read(command, &mut |_| {}) else { panic!("{command}") };
-        assert_eq!(error.what.key, key, "{command}");
+        let Err(CommandError::Invalid(error)) = session.read(command, &mut |_| {}) else {
+            panic!("{command}")
+        };
+        assert_eq!(error.message.key, key, "{command}");
         assert_eq!(session.script(), before, "{command}");
     }
 }
@@ -83,8 +85,8 @@ fn a_search_allows_a_given_round_and_asks_no_acceptor() {
     let session = play(&format!("{CLUSTER}; ballot n4 70"));
     assert_eq!(search_end(&session, "n1.promised == '70.n4' --timeouts 0"), Some(SearchEnd::Found));
 
-    let request = search::read("chosen|length > 0 --ask n1", session.present()).unwrap();
-    assert_eq!(Search::begin(session.present(), &request, 1).unwrap_err().what.key, "refusal.acceptor");
+    let request = search::parse("chosen|length > 0 --ask n1", session.cluster()).unwrap();
+    assert_eq!(Search::begin(session.cluster(), &request, 1).unwrap_err().message.key, "refusal.acceptor");
 }
 
 #[test]
@@ -95,8 +97,12 @@ fn given_states_have_the_same_verdicts_as_with_combined_roles() {
         let given = format!("given n1 {first}; n2 {second}; n3 {third}");
         let [mut combined, mut separate] = ["paxos nodes=3", CLUSTER]
             .map(|cluster| Session::from_script(&format!("cluster {cluster}\n{given}")).unwrap().0);
-        assert_eq!(combined.contradiction().is_some(), separate.contradiction().is_some(), "{given}");
-        if separate.contradiction().is_some() {
+        assert_eq!(
+            combined.given_contradiction().is_some(),
+            separate.given_contradiction().is_some(),
+            "{given}"
+        );
+        if separate.given_contradiction().is_some() {
             continue;
         }
 
@@ -117,5 +123,5 @@ fn given_states_have_the_same_verdicts_as_with_combined_roles() {
 fn the_words_of_textbooks_are_understood() {
     let mut session = play(&format!("{CLUSTER}; propose n4 a; deliver n4>n1,n2; deliver n1,n2>n4"));
     run(&mut session, "deliver n4>n1,n3 accept; expect chosen == ['a']");
-    assert_eq!(session.parse("ballot P2 7").unwrap_err().nearest.as_deref(), Some("n5"));
+    assert_eq!(session.parse("ballot P2 7").unwrap_err().suggestion.as_deref(), Some("n5"));
 }

@@ -10,9 +10,9 @@ const ELECTED: &str = "raft nodes=3; fire n2 election; settle";
 fn error(session: &mut Session, command: &str) -> String {
     match session.read(command, &mut |_| {}) {
         Ok(Outcome::Show(view)) => {
-            session.show(view.as_ref(), &MessageCatalog::bare("")).unwrap_err().what.key.into()
+            session.show(view.as_ref(), &MessageCatalog::from_entries("")).unwrap_err().message.key.into()
         }
-        Err(synod::session::Stop::Trouble(error)) => error.what.key.into(),
+        Err(synod::session::CommandError::Invalid(error)) => error.message.key.into(),
         other => panic!("{command}: {other:?}"),
     }
 }
@@ -99,7 +99,7 @@ fn help_explains_one_topic() {
 #[test]
 fn a_hint_corrects_a_typo_but_never_changes_the_meaning() {
     let session = play("raft nodes=3");
-    let hint = |word: &str| session.parse(&format!("{word} n1")).unwrap_err().nearest;
+    let hint = |word: &str| session.parse(&format!("{word} n1")).unwrap_err().suggestion;
     for word in ["commit", "demote", "compare", "lead", "replicate", "resend", "rename"] {
         assert_eq!(hint(word), None, "{word}");
     }

@@ -1,13 +1,13 @@
 //! The experiments of the trade-offs: their claims, their figures, and random changes to them.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{FULL, by_tier, in_parallel, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::i18n::Language;
 use synod::model::{Datum, Facts, NodeId};
 use synod::session::Session;
 use synod::tradeoffs::{
-    Experiment, Fault, FaultAction, Kind, Outage, Record, Run, Site, Target, question, questions,
+    Experiment, Fault, FaultAction, FinishedRun, Kind, Outage, Run, Site, Target, question, questions,
 };
 use synod::why::question::Part;
 
@@ -19,7 +19,7 @@ fn fault(at: u64, action: FaultAction, target: &str) -> Fault {
     Fault { at, action, target: Target::try_from(target.to_string()).unwrap() }
 }
 
-fn with_faults(id: &str, faults: &[Fault]) -> [Record; 2] {
+fn with_faults(id: &str, faults: &[Fault]) -> [FinishedRun; 2] {
     Experiment { faults: faults.to_vec(), ..question(id).unwrap().experiment() }.records()
 }
 
@@ -142,7 +142,7 @@ fn median(mut values: Vec<u64>) -> Option<u64> {
 fn outage(facts: &Facts) -> Option<Outage> {
     let running = || facts.nodes.iter().filter(|node| node.up).map(|node| node.id);
     let reaches_majority = |from: NodeId| {
-        2 * running().filter(|to| !facts.cuts[from.index()].contains(*to)).count() > facts.nodes.len()
+        2 * running().filter(|to| !facts.cut_links[from.index()].contains(*to)).count() > facts.nodes.len()
     };
     let mut leaders = facts.leaders().filter(|node| node.up).map(|node| node.id);
 
@@ -164,7 +164,7 @@ fn sent(command: &str) -> u64 {
 }
 
 /// Recomputes the figures from a replay of the saved run.
-fn check_figures(record: &Record, original: &Session) {
+fn check_figures(record: &FinishedRun, original: &Session) {
     let mut replay = Session::new(original.setup().clone()).unwrap();
     let mut confirmed = BTreeMap::new();
     let mut outages = BTreeMap::new();
@@ -181,12 +181,12 @@ fn check_figures(record: &Record, original: &Session) {
             "at {now} ms"
         );
     }
-    assert_eq!(replay.present().fingerprint(), original.present().fingerprint());
+    assert_eq!(replay.cluster().fingerprint(), original.cluster().fingerprint());
 
     let clients = replay.history().clients().clone();
-    let answered = || clients.newest().filter_map(|(_, request)| Some((request, request.reply()?)));
-    for (write, reply) in answered().filter(|(request, _)| request.mode.is_none()) {
-        confirmed.insert(write.command.to_string(), reply.when.time + 5);
+    let answered = || clients.newest_first().filter_map(|(_, request)| Some((request, request.reply()?)));
+    for (write, reply) in answered().filter(|(request, _)| request.read_mode.is_none()) {
+        confirmed.insert(write.command.to_string(), reply.received_at.time + 5);
     }
 
     let figures = &record.figures;
@@ -202,15 +202,15 @@ fn check_figures(record: &Record, original: &Session) {
     let mut stale = Vec::new();
     let mut read_replies = Vec::new();
     let mut read_latencies = Vec::new();
-    for (read, reply) in answered().filter(|(request, _)| request.mode.is_some()) {
-        assert!(confirmed[&format!("{}={}", read.command, &read.command[1..])] < read.asked.time - 5);
-        stale.extend((reply.done.held == Datum::Nothing).then_some(read.asked.time));
-        read_replies.push(reply.when.time + 5);
-        read_latencies.push(reply.when.time - read.asked.time + 10);
+    for (read, reply) in answered().filter(|(request, _)| request.read_mode.is_some()) {
+        assert!(confirmed[&format!("{}={}", read.command, &read.command[1..])] < read.made_at.time - 5);
+        stale.extend((reply.result.value == Datum::Nothing).then_some(read.made_at.time));
+        read_replies.push(reply.received_at.time + 5);
+        read_latencies.push(reply.received_at.time - read.made_at.time + 10);
     }
     assert_eq!(figures.stale, stale.len());
     assert_eq!(figures.before.stale, stale.iter().filter(|time| **time < figures.before.until).count());
-    assert!(stale.is_empty() || clients.contradiction().is_some(), "the linearizability check disagrees");
+    assert!(stale.is_empty() || clients.violation().is_some(), "the linearizability check disagrees");
 
     if record.requests[0].command.starts_with('x') {
         assert_eq!(figures.unanswered, 116 - confirmed.len());
@@ -230,7 +230,7 @@ fn check_figures(record: &Record, original: &Session) {
 }
 
 /// Looks up the silence around each millisecond.
-fn check_gaps(record: &Record, start: u64, replies: impl Iterator<Item = u64>) {
+fn check_gaps(record: &FinishedRun, start: u64, replies: impl Iterator<Item = u64>) {
     let times: BTreeSet<u64> = replies.chain([start]).collect();
     let longest = |from: u64, until: u64| {
         let mut longest = 0;
@@ -283,7 +283,7 @@ fn the_figures_agree_with_a_replay_of_the_saved_run() {
     });
 }
 
-fn edit(experiment: &mut Experiment, random: &mut Numbers) {
+fn edit(experiment: &mut Experiment, random: &mut Rng) {
     if random.below(3) == 0 {
         let design = &mut experiment.designs[random.below(2)];
         let setting = random.one_of(&design.settings());
@@ -305,7 +305,7 @@ fn edit(experiment: &mut Experiment, random: &mut Numbers) {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn under_random_edits_runs_end_with_true_figures_and_only_the_announced_failures() {
     in_parallel(0..by_tier(2, 40), |seed| {
-        let mut random = Numbers(seed + 1);
+        let mut random = Rng(seed + 1);
         let question = &questions()[seed as usize % questions().len()];
         let mut experiment = Experiment { seed, ..question.experiment() };
         for _ in 0..=random.below(14) {
@@ -413,7 +413,7 @@ fn a_link_that_is_cut_off_or_damaged_is_refused() {
     let link = "data-centers/seed=12/a.sites=2-2-1/500=slow-n1.n2-60-80/3000=kill-B/4000=heal-all/end";
     assert_eq!(question.link(&question.read_link(link).unwrap()), link);
 
-    let error = |link: &str| Language::En.catalog().format(&question.read_link(link).unwrap_err().what);
+    let error = |link: &str| Language::En.catalog().format(&question.read_link(link).unwrap_err().message);
     for length in question.id.len() + 1..link.len() {
         assert!(error(&link[..length]).contains("cut off"));
     }

@@ -1,6 +1,6 @@
 //! Values in commands: numbers, ballots, ranges, misspelled words, the store.
 
-use synod::model::text::{clip, nearest, number, plain};
+use synod::model::text::{clip, escape_controls, nearest, parse_number};
 use synod::model::{Ballot, Datum, Distribution, Latency, NodeId, NodeSet, RandomSource, Store};
 use synod::session::Session;
 
@@ -20,16 +20,16 @@ fn the_nearest_word_must_be_similar() {
 
 #[test]
 fn nothing_that_is_printed_moves_the_cursor() {
-    assert_eq!(plain("x=1 领导"), "x=1 领导");
-    assert_eq!(plain("a\u{1b}[2J\rb\u{202e}c"), "a\\u{1b}[2J\\u{d}b\\u{202e}c");
+    assert_eq!(escape_controls("x=1 领导"), "x=1 领导");
+    assert_eq!(escape_controls("a\u{1b}[2J\rb\u{202e}c"), "a\\u{1b}[2J\\u{d}b\\u{202e}c");
     assert_eq!((clip("abcd", 4), clip("abcde", 4)), ("abcd".into(), "abcd…".into()));
 }
 
 #[test]
 fn numbers_have_no_sign_and_fit() {
-    assert_eq!(number("17"), Some(17));
+    assert_eq!(parse_number("17"), Some(17));
     for wrong in ["", "-1", "+1", "1.0", "99999999999999999999", "１"] {
-        assert_eq!(number(wrong), None, "{wrong}");
+        assert_eq!(parse_number(wrong), None, "{wrong}");
     }
 }
 
@@ -38,7 +38,7 @@ fn ballots_order_by_round_then_node() {
     let ballot = |text: &str| text.parse::<Ballot>().unwrap();
     assert!(ballot("1.n3") < ballot("2.n1") && ballot("2.n1") < ballot("2.n2"));
     assert_eq!(ballot("12.n9").to_string(), "12.n9");
-    assert_eq!(Ballot::of_key(ballot("12.n9").key()), Some(ballot("12.n9")));
+    assert_eq!(Ballot::from_key(ballot("12.n9").to_key()), Some(ballot("12.n9")));
     for wrong in ["0.n1", "n1", "1", "1.n0", "x.n1", "+1.n1", "99999999999999999999.n1"] {
         assert!(wrong.parse::<Ballot>().is_err(), "{wrong}");
     }
@@ -47,32 +47,32 @@ fn ballots_order_by_round_then_node() {
 #[test]
 fn each_link_has_its_own_latency_and_all_are_written_as_they_are_read() {
     for text in ["5..15", "7", "0,1..2/1..2,0", "0,1,20/1,0,20/20,20,0"] {
-        assert_eq!(Latency::read(text).unwrap().to_string(), text);
+        assert_eq!(Latency::parse(text).unwrap().to_string(), text);
     }
     for wrong in ["", "x", "15..5", "0..10001", "1,2", "0,1/1", "1..2..3", "0,1/1,x"] {
-        assert_eq!(Latency::read(wrong), None, "{wrong}");
+        assert_eq!(Latency::parse(wrong), None, "{wrong}");
     }
     let (one, two) = (NodeId::FIRST, NodeId::new(2).unwrap());
-    let matrix = Latency::read("0,3/4..5,0").unwrap();
-    assert_eq!((matrix.of(one, two), matrix.of(two, one)), (3..=3, 4..=5));
-    assert_eq!((matrix.nodes(), Latency::default().nodes()), (Some(2), None));
-    assert_eq!(Latency::default().of(two, one), 5..=15);
+    let matrix = Latency::parse("0,3/4..5,0").unwrap();
+    assert_eq!((matrix.range_of_link(one, two), matrix.range_of_link(two, one)), (3..=3, 4..=5));
+    assert_eq!((matrix.cluster_size(), Latency::default().cluster_size()), (Some(2), None));
+    assert_eq!(Latency::default().range_of_link(two, one), 5..=15);
 }
 
 #[test]
 fn percentiles_are_measured_values() {
     let values: Vec<Option<f64>> = (1..=200).rev().map(|value| Some(f64::from(value))).collect();
-    assert_eq!(Distribution::of(String::new(), &values, false).ranks, Some([1.0, 100.0, 198.0, 200.0]));
+    assert_eq!(Distribution::of(String::new(), &values, false).quantiles, Some([1.0, 100.0, 198.0, 200.0]));
     let spread = Distribution::of(String::new(), &[None, Some(7.0), None], false);
-    assert_eq!((spread.runs, spread.count, spread.ranks), (3, 1, Some([7.0; 4])));
-    assert_eq!(Distribution::of(String::new(), &[None], true).ranks, None);
+    assert_eq!((spread.runs, spread.count, spread.quantiles), (3, 1, Some([7.0; 4])));
+    assert_eq!(Distribution::of(String::new(), &[None], true).quantiles, None);
 }
 
 /// The value of key `a` and the whole store after these commands on a node.
 fn after(node: u8, commands: &[&str]) -> (Datum, String) {
     let mut store = Store::default();
-    for (command, place) in commands.iter().zip(1..) {
-        store.execute(command, RandomSource { seed: 1, node: NodeId::new(node).unwrap(), place });
+    for (command, command_index) in commands.iter().zip(1..) {
+        store.execute(command, RandomSource { seed: 1, node: NodeId::new(node).unwrap(), command_index });
     }
     (store.get("a"), Datum::from(store).to_string())
 }

@@ -8,9 +8,9 @@ use synod::catalog::{Setup, protocol};
 use synod::i18n::{Language, MessageCatalog};
 use synod::session::Session;
 use synod::sim::parse::CommandWords;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::why::non_event::NonEvent;
-use synod::why::{Findings, Past, Subject};
+use synod::why::{CausalHistory, Subject, WhyAnswer};
 
 /// The first cluster of a transcript.
 fn played(file: &str) -> Session {
@@ -24,7 +24,7 @@ fn run<'a>(lines: impl IntoIterator<Item = &'a str>) -> Session {
     let mut lines = lines.into_iter();
     let cluster = synod::sim::parse::parse_cluster(lines.next().unwrap()).unwrap().unwrap();
     let mut setup = Setup::new(protocol(&cluster.protocol.as_ref().unwrap().0).unwrap());
-    setup.take(&cluster).unwrap();
+    setup.apply_command(&cluster).unwrap();
     let mut session = Session::new(setup).unwrap();
     for line in lines {
         session.read(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
@@ -32,20 +32,20 @@ fn run<'a>(lines: impl IntoIterator<Item = &'a str>) -> Session {
     session
 }
 
-fn why(session: &Session, text: &str) -> Findings {
-    let mut past = Past::new(session.history());
-    let subject = Subject::read(CommandWords::new(text, 1), &session.grammar(), &past).unwrap();
+fn why(session: &Session, text: &str) -> WhyAnswer {
+    let mut past = CausalHistory::new(session.history());
+    let subject = Subject::parse(CommandWords::new(text, 1), &session.grammar(), &past).unwrap();
     subject.answer(&mut past, &session.facts()).unwrap()
 }
 
-fn why_not(session: &Session, text: &str) -> Findings {
-    let mut past = Past::new(session.history());
-    let question = NonEvent::read(CommandWords::new(text, 1), &session.grammar()).unwrap();
+fn why_not(session: &Session, text: &str) -> WhyAnswer {
+    let mut past = CausalHistory::new(session.history());
+    let question = NonEvent::parse(CommandWords::new(text, 1), &session.grammar()).unwrap();
     question.answer(&mut past, &session.facts())
 }
 
 /// The rules that an event followed.
-fn rules(past: &mut Past<'_>, number: u64) -> Vec<&'static str> {
+fn rules(past: &mut CausalHistory<'_>, number: u64) -> Vec<&'static str> {
     let step = past.step(number);
     step.map_or(Vec::new(), |step| step.reasons.iter().map(|reason| reason.rule.name).collect())
 }
@@ -53,13 +53,13 @@ fn rules(past: &mut Past<'_>, number: u64) -> Vec<&'static str> {
 #[test]
 fn the_overwritten_entry_of_figure_8_goes_back_to_the_election_that_made_it_possible() {
     let session = played("raft/why_figure_8");
-    let overwrites = why(&session, "entry n3 2").moments[0];
-    let elected = why(&session, "role n5").moments[0];
-    let mut past = Past::new(session.history());
+    let overwrites = why(&session, "entry n3 2").evidence_steps[0];
+    let elected = why(&session, "role n5").evidence_steps[0];
+    let mut past = CausalHistory::new(session.history());
     assert!(rules(&mut past, overwrites).contains(&"delete-conflict"));
     assert_eq!(rules(&mut past, elected), ["majority-of-votes"]);
     // The first cause of each event leads from refusal to refusal, each of which caused the next attempt.
-    let first = |past: &mut Past<'_>, number: u64| past.causes(number)[0].cause;
+    let first = |past: &mut CausalHistory<'_>, number: u64| past.causes(number)[0].cause;
     let mut walked = vec![overwrites];
     while *walked.last().unwrap() != elected {
         let next = first(&mut past, *walked.last().unwrap());
@@ -72,7 +72,7 @@ fn the_overwritten_entry_of_figure_8_goes_back_to_the_election_that_made_it_poss
     let (chain, more) = past.chain(overwrites, 100);
     assert_eq!(more, 0);
     let numbers: Vec<u64> = chain.iter().map(|(number, _)| *number).collect();
-    let of = |rule: &'static str, past: &mut Past<'_>| {
+    let of = |rule: &'static str, past: &mut CausalHistory<'_>| {
         numbers.iter().filter(|number| rules(past, **number).contains(&rule)).count()
     };
     assert_eq!(of("majority-of-votes", &mut past), 4, "the leaders of the terms 2 to 5");
@@ -84,38 +84,44 @@ fn the_overwritten_entry_of_figure_8_goes_back_to_the_election_that_made_it_poss
 fn answers_hold_at_every_earlier_state() {
     let mut session = played("raft/why_figure_8");
     let newest = session.history().len();
-    assert_eq!(why_not(&session, "lead n5").says[0].key, "why-not.did-lead");
-    let elected = why(&session, "role n5").moments[0];
+    assert_eq!(why_not(&session, "lead n5").sentences[0].key, "why-not.did-lead");
+    let elected = why(&session, "role n5").evidence_steps[0];
     session.read(&format!("goto {}", elected - 1), &mut |_| {}).unwrap();
-    assert_eq!(why_not(&session, "lead n5").says[0].key, "why-not.votes-missing");
+    assert_eq!(why_not(&session, "lead n5").sentences[0].key, "why-not.votes-missing");
     session.read("goto 0", &mut |_| {}).unwrap();
-    assert_eq!(why_not(&session, "lead n5").says[0].key, "why-not.waits");
-    assert_eq!(why(&session, "role n5").says[0].key, "why.role-start");
+    assert_eq!(why_not(&session, "lead n5").sentences[0].key, "why-not.waits");
+    assert_eq!(why(&session, "role n5").sentences[0].key, "why.role-start");
     session.read(&format!("goto {newest}"), &mut |_| {}).unwrap();
-    assert_eq!(why(&session, "role n5").moments, [elected]);
+    assert_eq!(why(&session, "role n5").evidence_steps, [elected]);
 }
 
 /// Asks every possible question in the current state: nothing panics, and all answers refer to events that happened.
 fn ask_all(session: &Session) {
-    let (facts, mut past) = (session.facts(), Past::new(session.history()));
+    let (facts, mut past) = (session.facts(), CausalHistory::new(session.history()));
     for node in facts.nodes.iter().map(|node| Some(node.id)).chain([None]) {
-        for question in NonEvent::open(&facts, node) {
+        for question in NonEvent::applicable(&facts, node) {
             let written = question.to_string();
-            let read = NonEvent::read(CommandWords::new(&written, 1), &session.grammar()).unwrap();
+            let read = NonEvent::parse(CommandWords::new(&written, 1), &session.grammar()).unwrap();
             assert_eq!(read.to_string(), written);
             let answer = read.answer(&mut past, &facts);
-            assert!(!answer.says.is_empty(), "{written}");
-            assert!(answer.moments.iter().all(|number| *number <= past.here()), "{written} {answer:?}");
+            assert!(!answer.sentences.is_empty(), "{written}");
+            assert!(
+                answer.evidence_steps.iter().all(|number| *number <= past.current_step_number()),
+                "{written} {answer:?}"
+            );
         }
     }
     for word in Subject::words(facts.profile) {
         for node in ["n1", "n2"] {
             let text = if word == "entry" { format!("{word} {node} 1") } else { format!("{word} {node}") };
-            let Ok(subject) = Subject::read(CommandWords::new(&text, 1), &session.grammar(), &past) else {
+            let Ok(subject) = Subject::parse(CommandWords::new(&text, 1), &session.grammar(), &past) else {
                 continue;
             };
             if let Ok(answer) = subject.answer(&mut past, &facts) {
-                assert!(answer.moments.iter().all(|number| *number <= past.here()), "{text} {answer:?}");
+                assert!(
+                    answer.evidence_steps.iter().all(|number| *number <= past.current_step_number()),
+                    "{text} {answer:?}"
+                );
             }
         }
     }
@@ -123,16 +129,16 @@ fn ask_all(session: &Session) {
 
 /// Checks that each link of a run leads from the event that sent the message, or was the last to write the value.
 fn links_are_true(session: &Session) {
-    let mut past = Past::new(session.history());
-    for number in 1..=past.here() {
+    let mut past = CausalHistory::new(session.history());
+    for number in 1..=past.current_step_number() {
         for link in past.causes(number) {
             assert!(link.cause < number && link.effect == number, "{link:?}");
-            match link.place {
+            match link.location {
                 _ if link.cause == 0 => {}
                 None => {
-                    let letter = past.step(number).unwrap().letter.clone().unwrap();
+                    let message = past.step(number).unwrap().message.clone().unwrap();
                     let sent = past.step(link.cause).unwrap().sent.clone();
-                    assert!(sent.iter().any(|other| other.id() == letter.id()), "{link:?}");
+                    assert!(sent.iter().any(|other| other.id() == message.id()), "{link:?}");
                 }
                 Some(place) => {
                     assert!(past.wrote(link.cause, place), "{link:?}");
@@ -158,7 +164,7 @@ proptest! {
         let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         let value = ["x", "y", "z"][seed as usize % 3];
         for (place, (kind, which)) in lines.into_iter().enumerate() {
-            let enabled = session.present().enabled();
+            let enabled = session.cluster().enabled_events();
             let deliveries: Vec<_> = enabled
                 .iter()
                 .filter(|event| matches!(event, synod::model::event::Event::Deliver(_)))
@@ -175,7 +181,7 @@ proptest! {
                 _ => None,
             };
             if let Some(event) = event {
-                session.act(&event, &mut |_| {}).unwrap();
+                session.apply(&event, &mut |_| {}).unwrap();
             }
         }
         links_are_true(&session);
@@ -185,10 +191,10 @@ proptest! {
 
 /// The lines of all events that led to the answer of a question.
 fn led_to(session: &Session, question: &str) -> Vec<String> {
-    let number = why(session, question).moments[0];
-    let mut past = Past::new(session.history());
+    let number = why(session, question).evidence_steps[0];
+    let mut past = CausalHistory::new(session.history());
     let chain = past.chain(number, 100).0;
-    let line = |(number, _): &(u64, _)| Some(past.trail.moment(*number)?.line.to_string());
+    let line = |(number, _): &(u64, _)| Some(past.timeline.moment(*number)?.command.to_string());
     chain.iter().filter_map(line).collect()
 }
 
@@ -221,7 +227,7 @@ fn a_missing_entry_leads_to_its_deletion() {
         "deliver n3>n2 vote",
         "settle",
     ]);
-    assert_eq!(lost.facts().ledger.violations[0].guarantee, "leader_completeness");
+    assert_eq!(lost.facts().safety.violations[0].guarantee, "leader_completeness");
     for question in ["leader_completeness", "role n3"] {
         let led = led_to(&lost, question);
         assert!(led.contains(&String::from("crash n2")), "{question}: {led:?}");
@@ -233,10 +239,10 @@ fn entries_of_an_older_term_wait_for_one_of_this_term() {
     let lines = ["fire n1 election", "settle", "request n1 a", "deliver n1>n2 append", "crash n1"];
     let elects = ["fire n2 election", "deliver n2>n3 vote", "deliver n3>n2 vote-reply"];
     let session = run([&["cluster raft nodes=3"], &lines[..], &elects].concat());
-    let says: Vec<_> = why_not(&session, "commit n2 1").says.into_iter().map(|says| says.key).collect();
+    let says: Vec<_> = why_not(&session, "commit n2 1").sentences.into_iter().map(|says| says.key).collect();
     assert_eq!(says, ["why-not.commit-known", "why-not.older-term", "why-not.tried-request"]);
     // For a leader one can still ask who has not voted for it.
-    let open = NonEvent::open(&session.facts(), None);
+    let open = NonEvent::applicable(&session.facts(), None);
     let open: Vec<String> = open.iter().map(NonEvent::to_string).collect();
     let asked = |question: &str| open.iter().any(|open| open == question);
     assert!(asked("vote n1 n2") && !asked("vote n3 n2"), "{open:?}");
@@ -244,8 +250,8 @@ fn entries_of_an_older_term_wait_for_one_of_this_term() {
 
 /// The output of `show`, with each sentence as its key and arguments.
 fn shown(session: &Session, pane: &str) -> String {
-    let pane = Placed { text: pane.into(), column: 1 };
-    session.show(Some(&pane), &MessageCatalog::bare("")).unwrap()
+    let pane = LocatedText { text: pane.into(), column: 1 };
+    session.show(Some(&pane), &MessageCatalog::from_entries("")).unwrap()
 }
 
 #[test]
@@ -262,7 +268,7 @@ fn a_deposed_leader_leads_to_the_event_that_ended_it() {
 fn servers_that_never_or_later_can_win_are_explained() {
     let alone = ["fire n1 election", "settle", "crash n1", "crash n2", "run 2s"];
     let witness = run(["cluster raft nodes=3 seed=1 option=witnesses=1"].into_iter().chain(alone));
-    assert_eq!(why_not(&witness, "lead n3").says[0].key, "why-not.witness");
+    assert_eq!(why_not(&witness, "lead n3").sentences[0].key, "why-not.witness");
     let hears = ["fire n1 election", "settle", "run 100ms", "crash n1", "fire n2 election", "settle"];
     let waits = run(["cluster raft nodes=3 seed=1 option=prevote=on"].into_iter().chain(hears));
     let said = shown(&waits, "cluster");
@@ -274,8 +280,8 @@ fn servers_that_never_or_later_can_win_are_explained() {
 fn a_proposal_is_as_old_as_its_value_and_names_its_origin() {
     let session = run(["cluster paxos nodes=3 seed=1", "request n1 X", "settle"]);
     let proposed = why(&session, "proposer n1");
-    let mut past = Past::new(session.history());
-    assert_eq!(rules(&mut past, proposed.moments[0]), ["free-choice"]);
+    let mut past = CausalHistory::new(session.history());
+    assert_eq!(rules(&mut past, proposed.evidence_steps[0]), ["free-choice"]);
     // n1's X was accepted once, so n3 has to adopt it.
     let adopted = run([
         "cluster paxos nodes=3 seed=1",
@@ -292,13 +298,13 @@ fn a_proposal_is_as_old_as_its_value_and_names_its_origin() {
         "deliver n3>n3 promise",
         "settle",
     ]);
-    let open = NonEvent::open(&adopted.facts(), None);
+    let open = NonEvent::applicable(&adopted.facts(), None);
     let asked = open.iter().find(|question| question.to_string() == "propose n3 Y").unwrap();
     assert_eq!(Language::En.catalog().format(&asked.question_text()), "Why did n3 propose X and not Y?");
     let answer = why_not(&adopted, "propose n3 Y");
-    let mut past = Past::new(adopted.history());
-    assert_eq!(answer.says[0].key, "rule.because.paxos.adopt-highest");
-    assert_eq!(rules(&mut past, answer.moments[0]), ["adopt-highest"]);
+    let mut past = CausalHistory::new(adopted.history());
+    assert_eq!(answer.sentences[0].key, "rule.because.paxos.adopt-highest");
+    assert_eq!(rules(&mut past, answer.evidence_steps[0]), ["adopt-highest"]);
 }
 
 #[test]
@@ -306,15 +312,15 @@ fn a_field_can_be_asked_about_by_the_names_of_the_screen_and_of_expressions() {
     let answer = |session: &mut Session, question: &str| {
         let command = session.parse(&format!("show why {question}")).unwrap().unwrap();
         let synod::sim::script::ScriptCommand::Show(view) = command else { panic!("{question}") };
-        session.show(view.as_ref(), Language::En.catalog()).map_err(|error| error.what.key)
+        session.show(view.as_ref(), Language::En.catalog()).map_err(|error| error.message.key)
     };
 
     for entry in synod::catalog::PROTOCOLS.iter() {
         let mut session = session(entry.profile.name, &[]);
-        for field in entry.profile.questions() {
-            let expected = answer(&mut session, &format!("{} n2", field.word));
+        for field in entry.profile.why_fields() {
+            let expected = answer(&mut session, &format!("{} n2", field.why_name));
             for question in
-                [format!("{} n2", field.name), format!("n2.{}", field.name), format!("n2.{}", field.word)]
+                [format!("{} n2", field.name), format!("n2.{}", field.name), format!("n2.{}", field.why_name)]
             {
                 assert_eq!(answer(&mut session, &question), expected, "{}: {question}", entry.profile.name);
             }

@@ -70,7 +70,7 @@ fn with_part(value: &Value, index: impl serde_json::value::Index, new: Value) ->
 fn both_readers_agree() {
     let mut before = Raft::default();
     for command in ["x=1", "x=2"] {
-        before.disk.log.push(Entry { term: 1, command: Some(command.into()), serial: 0 });
+        before.disk.log.push(Entry { term: 1, command: Some(command.into()), request_number: 0 });
     }
     before.disk.voted_for = NodeId::new(3);
     let request = json!({"me": "n1", "nodes": ["n1", "n2", "n3"], "state": RAFT_SERVER.state_of(&before)});
@@ -80,7 +80,7 @@ fn both_readers_agree() {
     let mut compared = 0;
     for response in changed(&standard_response()) {
         let Some(fast) = read(&response) else { continue };
-        let general = RAFT_SERVER.complete(&request, &response.to_string()).unwrap().unwrap();
+        let general = RAFT_SERVER.parse_standardized(&request, &response.to_string()).unwrap().unwrap();
         let slow = Response::read(&request, &general).unwrap();
         let disk = |read: &Response| read.disk.as_ref().map(|disk| (disk.term, disk.vote, disk.log.clone()));
         assert_eq!(

@@ -7,12 +7,12 @@ use crate::lesson::format::{Lesson, Task};
 use crate::lesson::mission::MissionProgress;
 use crate::lesson::playthrough::Playthrough;
 use crate::lesson::way::moves::request_value;
-use crate::model::{Event, Facts, Groups, NodeId, NodeSet};
+use crate::model::{Event, Facts, NodeId, NodeSet, PartitionGroups};
 use crate::session::Session;
 use crate::sim::Simulation;
 use crate::sim::rng::Rng;
 use crate::sim::script::ScriptCommand;
-use crate::sim::script::resolve::{event_of, line_of};
+use crate::sim::script::resolve::{command_of, event_of};
 use std::cell::Cell;
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -85,8 +85,8 @@ impl<'a> Game<'a> {
         let task = &lesson.tasks[task_index];
         let played = &playthrough.played_tasks()[task_index];
         let begin = played.begin.moment;
-        let run = playthrough.run.past(begin);
-        let start = run.present().fork();
+        let run = playthrough.run.copy_until(begin);
+        let start = run.cluster().fork();
         let mission = MissionProgress::begin(lesson, task_index, &run);
 
         let solution = match mission {
@@ -106,7 +106,7 @@ impl<'a> Game<'a> {
     }
 
     pub fn nodes(&self) -> NodeSet {
-        self.start.config().all().collect()
+        self.start.config().node_ids().collect()
     }
 
     pub fn random_node(&self, rng: &mut Rng) -> NodeId {
@@ -136,9 +136,9 @@ impl<'a> Game<'a> {
 fn mission_solution(task: &Task, mut run: Session) -> Vec<Move> {
     let start = run.history().cursor();
     let mut moves = Vec::new();
-    for command in task.lines() {
+    for command in task.commands() {
         let before = run.history().cursor();
-        if run.run(command.line.clone(), &mut |_| {}).is_err() {
+        if run.run(command.command.clone(), &mut |_| {}).is_err() {
             break;
         }
         moves.extend(moves_between(run.history(), before, run.history().cursor(), start));
@@ -148,7 +148,7 @@ fn mission_solution(task: &Task, mut run: Session) -> Vec<Move> {
 
 /// The moves that lead from one moment to another, in a task that begins at `start`.
 fn moves_between(history: &History, from: MomentId, to: MomentId, start: MomentId) -> Vec<Move> {
-    let (fork, later) = history.route(from, to);
+    let (fork, later) = history.path_between(from, to);
     let mut moves = Vec::new();
     if fork != from {
         moves.push(Move::BackTo(history.depth(fork).saturating_sub(history.depth(start)) as usize));
@@ -156,10 +156,10 @@ fn moves_between(history: &History, from: MomentId, to: MomentId, start: MomentI
 
     for moment in later.into_iter().filter_map(|id| history.moment(id)) {
         let has_waited = history.moment(moment.parent).map_or(0, |parent| parent.time) < moment.time;
-        moves.push(if moment.scheduled && has_waited {
+        moves.push(if moment.is_scheduled && has_waited {
             Move::Step
         } else {
-            Move::Command(moment.line.clone())
+            Move::Command(moment.command.clone())
         });
     }
     moves
@@ -192,12 +192,12 @@ impl Run<'_> {
     }
 
     fn count_move(&self) {
-        let weight = 1 + self.sim.in_flight() / MESSAGES_PER_MOVE;
+        let weight = 1 + self.sim.in_flight_count() / MESSAGES_PER_MOVE;
         self.game.moves_played.set(self.game.moves_played() + weight);
     }
 
     fn step(&mut self) -> Flow {
-        let Some((event, time)) = self.sim.next() else { return Continue(()) };
+        let Some((event, time)) = self.sim.next_event() else { return Continue(()) };
         self.apply(&event, time, Move::Step)
     }
 
@@ -214,7 +214,7 @@ impl Run<'_> {
 
     fn deliver_among(&mut self, group: NodeSet) -> Flow {
         for _ in 0..MAX_DELIVERIES {
-            let flights = self.sim.flights();
+            let flights = self.sim.messages_in_flight();
             let messages = flights.iter().map(|flight| flight.message());
             let inside =
                 messages.filter(|message| group.contains(message.from()) && group.contains(message.to()));
@@ -230,7 +230,7 @@ impl Run<'_> {
 
     /// Causes an event by hand, if the task allows that.
     fn cause(&mut self, event: &Event) -> Flow {
-        let command = line_of(event, &*self.sim);
+        let command = command_of(event, &*self.sim);
         let is_delivery = matches!(event, Event::Deliver(_));
         if !is_delivery && self.game.lesson.allows(self.game.task_index, &command).is_err() {
             return Continue(());
@@ -279,21 +279,21 @@ impl Run<'_> {
     /// Picks the kind of event first, so that many messages in flight do not crowd out the other kinds.
     fn random_event(&self, rng: &mut Rng) -> Option<Event> {
         let (mut deliveries, mut drops, mut timeouts, mut faults) = (vec![], vec![], vec![], vec![]);
-        for event in self.sim.enabled() {
+        for event in self.sim.enabled_events() {
             match event {
                 Event::Deliver(message) => {
                     deliveries.push(event);
                     drops.push(Event::Drop(message));
                 }
                 Event::Drop(_) => drops.push(event),
-                Event::Fire(..) => timeouts.push(event),
+                Event::Timeout(..) => timeouts.push(event),
                 _ => faults.push(event),
             }
         }
 
         let node = self.game.random_node(rng);
         let sides = vec![NodeSet::from_iter([node]), self.sim.config().others(node).collect()];
-        let links = vec![Event::Partition(Groups(sides)), Event::Heal(None)];
+        let links = vec![Event::Partition(PartitionGroups(sides)), Event::Heal(None)];
 
         let kinds = [deliveries, drops, timeouts, faults, links, self.requests(node)];
         let kind = rng.pick(&kinds)?;
@@ -304,7 +304,7 @@ impl Run<'_> {
     fn requests(&self, node: NodeId) -> Vec<Event> {
         let mut requests = vec![self.game.request(node)];
         if self.game.is_mission() {
-            let default_command = self.sim.profile().wish;
+            let default_command = self.sim.profile().default_command;
             let request_number = self.sim.clients().len() as usize + 1;
             requests.push(Event::Request(node, default_command(request_number).as_str().into()));
         }

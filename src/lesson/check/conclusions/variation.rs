@@ -2,9 +2,9 @@
 //! choose other nodes, or leave the solution and improvise.
 
 use super::game::{Game, Move};
-use crate::model::{Event, Groups, NodeId, NodeSet};
+use crate::model::{Event, NodeId, NodeSet, PartitionGroups};
 use crate::sim::rng::Rng;
-use crate::sim::script::{Address, ScriptCommand};
+use crate::sim::script::{MessageSelector, ScriptCommand};
 
 /// Changes a script at a position, which may be its end.
 type Edit = fn(&mut Vec<Move>, usize, &Game<'_>, &mut Rng);
@@ -78,14 +78,14 @@ fn turn(game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
     }
 
     if moves.is_empty() || rng.chance(50) {
-        moves.extend([Move::Random(rng.number()), Move::DeliverAmong(majority_with(node, game, rng))]);
+        moves.extend([Move::Random(rng.next_u64()), Move::DeliverAmong(majority_with(node, game, rng))]);
     }
     moves
 }
 
 fn majority_with(node: NodeId, game: &Game<'_>, rng: &mut Rng) -> NodeSet {
     let others = rng.shuffled(game.nodes().iter().filter(|other| *other != node));
-    std::iter::once(node).chain(others).take(game.nodes().majority()).collect()
+    std::iter::once(node).chain(others).take(game.nodes().majority_size()).collect()
 }
 
 fn insert_turn(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
@@ -99,13 +99,13 @@ fn is_action(made: &Move) -> bool {
 
 fn take_detour(script: &mut Vec<Move>, position: usize, _: &Game<'_>, rng: &mut Rng) {
     for _ in 0..=rng.below(MAX_MOVES) {
-        script.insert(position, Move::Random(rng.number()));
+        script.insert(position, Move::Random(rng.next_u64()));
     }
 }
 
 fn act_and_wait(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
     wait(script, position, game, rng);
-    script.insert(position, Move::Random(rng.number()));
+    script.insert(position, Move::Random(rng.next_u64()));
 }
 
 /// Holds the step key down.
@@ -151,7 +151,7 @@ fn swap_nodes(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mu
     let start = if rng.chance(50) { 0 } else { position };
     for made in &mut script[start..] {
         match made {
-            Move::Command(ScriptCommand::Message(_, Address::Route { from, to, .. })) => {
+            Move::Command(ScriptCommand::Message(_, MessageSelector::Route { from, to, .. })) => {
                 (*from, *to) = (swap(*from), swap(*to));
             }
             Move::Command(ScriptCommand::Event(event)) => rename_nodes(event, swap, game),
@@ -162,9 +162,9 @@ fn swap_nodes(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mu
 
 fn rename_nodes(event: &mut Event, rename: impl Fn(NodeId) -> NodeId, game: &Game<'_>) {
     match event {
-        Event::Fire(node, ..) | Event::Crash(node) | Event::Restart(node) => *node = rename(*node),
+        Event::Timeout(node, ..) | Event::Crash(node) | Event::Restart(node) => *node = rename(*node),
         Event::Request(node, _) if rename(*node) != *node => *event = game.request(rename(*node)),
-        Event::Partition(Groups(sides)) => {
+        Event::Partition(PartitionGroups(sides)) => {
             for side in sides {
                 *side = side.iter().map(&rename).collect();
             }

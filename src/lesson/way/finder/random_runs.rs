@@ -8,7 +8,7 @@ use super::{Finder, MAX_DELIVERIES, Outcome, Trial};
 use crate::model::{Event, NodeId, NodeSet};
 use crate::sim::Simulation;
 use crate::sim::rng::Rng;
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 
 /// The events of all runs together.
 const MAX_EVENTS: usize = 8_000;
@@ -28,7 +28,7 @@ impl Finder<'_> {
             let mut trial = Trial::new(self.exercise, from);
             for _ in 0..MOVES_PER_RUN {
                 self.make_random_move(&mut trial, &mut rng);
-                pause().await;
+                yield_now().await;
             }
 
             if trial.outcome == Outcome::Solved {
@@ -41,13 +41,18 @@ impl Finder<'_> {
 
     fn make_random_move(&self, trial: &mut Trial<'_>, rng: &mut Rng) {
         let events = if rng.chance(SINGLE_DELIVERY_PERCENT) {
-            trial.sim.enabled().into_iter().filter(|event| matches!(event, Event::Deliver(_))).collect()
+            trial
+                .sim
+                .enabled_events()
+                .into_iter()
+                .filter(|event| matches!(event, Event::Deliver(_)))
+                .collect()
         } else {
             self.offered_actions(&*trial.sim)
         };
 
         let Some(event) = rng.pick(&events) else { return };
-        let earlier = trial.sim.enabled();
+        let earlier = trial.sim.enabled_events();
         trial.apply(event.clone(), trial.sim.time());
 
         if rng.chance(SETTLING_PERCENT) {
@@ -74,7 +79,7 @@ fn random_majority(member: NodeId, sim: &dyn Simulation, rng: &mut Rng) -> NodeS
 /// Delivers the messages to these nodes, except those whose delivery is among the `earlier` events.
 fn deliver_within(nodes: NodeSet, earlier: &[Event], trial: &mut Trial<'_>) {
     for _ in 0..MAX_DELIVERIES {
-        let flights = trial.sim.flights();
+        let flights = trial.sim.messages_in_flight();
         let within = flights.iter().filter(|flight| nodes.contains(flight.message().to()));
         let mut deliveries = within.map(|flight| Event::Deliver(flight.message().id()));
         match deliveries.find(|event| !earlier.contains(event) && trial.sim.check(event).is_ok()) {

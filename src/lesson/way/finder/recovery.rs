@@ -115,8 +115,8 @@ impl Finder<'_> {
 
         let mut actions = Vec::new();
         for node in &facts.nodes {
-            let timer = node.timers.iter().min_by_key(|(timer, _)| timer.beats);
-            actions.extend(timer.map(|&(timer, _)| vec![Event::Fire(node.id, timer, None)]));
+            let timer = node.timers.iter().min_by_key(|(timer, _)| timer.is_heartbeat);
+            actions.extend(timer.map(|&(timer, _)| vec![Event::Timeout(node.id, timer, None)]));
         }
         actions.extend(nodes().map(|node| vec![Event::Request(node, request(node))]));
         actions.extend(nodes().map(|node| vec![Event::Crash(node), Event::Restart(node)]));

@@ -8,7 +8,7 @@ use crate::lesson::way::moves::request_value;
 use crate::model::{AnyInFlight, Event, MessageId, NodeId};
 use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
-use crate::sim::tasks::pause;
+use crate::sim::tasks::yield_now;
 
 /// The events of all attempts together.
 const MAX_EVENTS: usize = 2_500;
@@ -48,7 +48,7 @@ impl Route {
 impl Finder<'_> {
     pub(super) async fn try_second_attempts(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let plan = self.plan();
-        let casts = casts(&Vec::from_iter(from.config().all()));
+        let casts = casts(&Vec::from_iter(from.config().node_ids()));
         let mut events_played = 0;
 
         // The learner may have played the beginning of the plan with other nodes.
@@ -86,7 +86,7 @@ impl Finder<'_> {
         let mut plan = Vec::new();
         for event in &self.exercise.solution {
             match event {
-                Event::Deliver(id) => plan.extend(planned_delivery(*id, &sim.flights())),
+                Event::Deliver(id) => plan.extend(planned_delivery(*id, &sim.messages_in_flight())),
                 _ if event.message().is_some() => {}
                 _ => plan.push(PlannedMove::Act(event.clone())),
             }
@@ -122,7 +122,7 @@ impl Finder<'_> {
     /// The round that is under way continues without one node, and stops after any of its phases.
     fn preludes_without_one_node(&self, from: &dyn Simulation) -> Vec<Vec<ScriptCommand>> {
         let mut preludes = Vec::new();
-        for left_out in from.config().all() {
+        for left_out in from.config().node_ids() {
             let mut trial = Trial::new(self.exercise, from);
             for _ in 0..MAX_PRELUDE_PHASES {
                 let events_before = trial.events.len();
@@ -143,7 +143,7 @@ impl Finder<'_> {
             if let Some(event) = self.event_for(planned, cast, &*trial.sim) {
                 trial.apply(event, trial.sim.time());
             }
-            pause().await;
+            yield_now().await;
         }
         trial
     }
@@ -153,12 +153,14 @@ impl Finder<'_> {
         Some(match planned {
             PlannedMove::Deliver { route, newer } => {
                 let route = Route { from: actor(&route.from), to: actor(&route.to), ..*route };
-                let messages = route.messages(&sim.flights());
+                let messages = route.messages(&sim.messages_in_flight());
                 Event::Deliver(*messages.get(*newer).or(messages.last())?)
             }
             PlannedMove::Act(Event::Crash(node)) => Event::Crash(actor(node)),
             PlannedMove::Act(Event::Restart(node)) => Event::Restart(actor(node)),
-            PlannedMove::Act(Event::Fire(node, timer, choice)) => Event::Fire(actor(node), timer, *choice),
+            PlannedMove::Act(Event::Timeout(node, timer, choice)) => {
+                Event::Timeout(actor(node), timer, *choice)
+            }
             PlannedMove::Act(Event::Request(node, _)) => Event::Request(
                 actor(node),
                 request_value(&self.exercise.lesson, self.exercise.task(), actor(node)),
@@ -170,7 +172,7 @@ impl Finder<'_> {
 
 /// Delivers the messages that are in flight now, except those to one node.
 fn deliver_phase_without(left_out: NodeId, trial: &mut Trial<'_>) {
-    for flight in trial.sim.flights() {
+    for flight in trial.sim.messages_in_flight() {
         if flight.message().to() != left_out {
             trial.apply(Event::Deliver(flight.message().id()), trial.sim.time());
         }

@@ -8,7 +8,7 @@
 use super::decode::{decode, undecoded};
 use crate::linearizability::operation::{Action, Operation};
 use crate::linearizability::parse::edn::{self, elements, name, pair};
-use crate::linearizability::parse::history::{History, MAX_OPERATIONS};
+use crate::linearizability::parse::history::{ClientHistory, MAX_OPERATIONS};
 use crate::linearizability::parse::input::{LineCounter, Parsed, Problem};
 use std::collections::BTreeMap;
 
@@ -136,9 +136,9 @@ impl<'a> Pairing<'a> {
     }
 
     /// Returns the history. `text` is where the events were read.
-    pub fn finish(self, text: &'a str) -> Parsed<'a, History> {
+    pub fn finish(self, text: &'a str) -> Parsed<'a, ClientHistory> {
         let has_pairs = self.has_pairs();
-        let mut history = History::default();
+        let mut history = ClientHistory::default();
         let mut lines = LineCounter::new(text);
         for invocation in &self.invocations {
             let line = lines.advance_to(invocation.event.process);

@@ -4,7 +4,7 @@
 //! an order of the calls that explains their results. An *observer* is a call that needs to find one particular
 //! value, such as a read that returned 1. An *assignment* always leaves the same value, such as `x=1`.
 
-use crate::model::linearizability::object::{Call, Object, Role};
+use crate::model::linearizability::object::{AccessKind, Call, SequentialSpec};
 use std::collections::BTreeMap;
 use std::ops::Index;
 
@@ -19,7 +19,7 @@ impl CallIndex {
         CallIndex(self.0 + 1)
     }
 
-    pub fn to_word(self) -> u32 {
+    pub fn to_u32(self) -> u32 {
         self.0
     }
 }
@@ -30,34 +30,34 @@ fn indexes(first: CallIndex, end: CallIndex) -> impl Iterator<Item = CallIndex> 
 }
 
 /// A call with what the search has worked out about it in advance.
-pub(super) struct Entry<'a, O: Object> {
+pub(super) struct CallInfo<'a, O: SequentialSpec> {
     pub call: &'a Call<O::Effect>,
-    pub role: Role,
+    pub access_kind: AccessKind,
     /// The value that the call needs to find, if only one will do.
-    pub required: Option<O::Value>,
+    pub required_value: Option<O::Value>,
     /// The value that the call leaves, if that is always the same.
-    pub assigned: Option<O::Value>,
+    pub assigned_value: Option<O::Value>,
     /// No call at this index or later reads the assigned value. `None` if that is not known.
     unread_from: Option<CallIndex>,
 }
 
-impl<'a, O: Object> Entry<'a, O> {
-    fn new(call: &'a Call<O::Effect>) -> Entry<'a, O> {
-        Entry {
+impl<'a, O: SequentialSpec> CallInfo<'a, O> {
+    fn new(call: &'a Call<O::Effect>) -> CallInfo<'a, O> {
+        CallInfo {
             call,
-            role: O::role(&call.effect),
-            required: O::required(&call.effect),
-            assigned: O::assigned(&call.effect),
+            access_kind: O::access_kind(&call.effect),
+            required_value: O::required_value(&call.effect),
+            assigned_value: O::assigned_value(&call.effect),
             unread_from: None,
         }
     }
 
     /// Whether the call reads or assigns one known value.
     fn has_known_value(&self) -> bool {
-        match self.role {
-            Role::Read => self.required.is_some(),
-            Role::Overwrite => self.assigned.is_some(),
-            Role::Update => false,
+        match self.access_kind {
+            AccessKind::Read => self.required_value.is_some(),
+            AccessKind::Overwrite => self.assigned_value.is_some(),
+            AccessKind::Update => false,
         }
     }
 
@@ -73,8 +73,8 @@ impl<'a, O: Object> Entry<'a, O> {
 }
 
 /// The answered calls, then the unanswered ones, each in the order in which they were made.
-pub(super) struct Calls<'a, O: Object> {
-    entries: Vec<Entry<'a, O>>,
+pub(super) struct Calls<'a, O: SequentialSpec> {
+    entries: Vec<CallInfo<'a, O>>,
     first_unanswered: CallIndex,
     /// The answered calls that have a required value, in order.
     observers: Vec<CallIndex>,
@@ -82,17 +82,17 @@ pub(super) struct Calls<'a, O: Object> {
     assignments: Vec<CallIndex>,
 }
 
-impl<'a, O: Object> Index<CallIndex> for Calls<'a, O> {
-    type Output = Entry<'a, O>;
+impl<'a, O: SequentialSpec> Index<CallIndex> for Calls<'a, O> {
+    type Output = CallInfo<'a, O>;
 
-    fn index(&self, index: CallIndex) -> &Entry<'a, O> {
+    fn index(&self, index: CallIndex) -> &CallInfo<'a, O> {
         &self.entries[index.0 as usize]
     }
 }
 
-impl<'a, O: Object> Calls<'a, O> {
+impl<'a, O: SequentialSpec> Calls<'a, O> {
     pub fn new(calls: &'a [Call<O::Effect>]) -> Calls<'a, O> {
-        let mut entries: Vec<Entry<'a, O>> = calls.iter().map(Entry::new).collect();
+        let mut entries: Vec<CallInfo<'a, O>> = calls.iter().map(CallInfo::new).collect();
         entries.sort_by_key(|entry| (!entry.call.is_answered(), entry.call.invoked_at));
         let answered_count = entries.partition_point(|entry| entry.call.is_answered());
         let first_unanswered = CallIndex(answered_count as u32);
@@ -100,10 +100,10 @@ impl<'a, O: Object> Calls<'a, O> {
         let mut observers = Vec::new();
         let mut assignments = Vec::new();
         for (index, entry) in indexes(CallIndex::FIRST, first_unanswered).zip(&entries) {
-            if entry.required.is_some() {
+            if entry.required_value.is_some() {
                 observers.push(index);
             }
-            if entry.assigned.is_some() {
+            if entry.assigned_value.is_some() {
                 assignments.push(index);
             }
         }
@@ -113,16 +113,16 @@ impl<'a, O: Object> Calls<'a, O> {
     /// Notes for each assignment where its value is read for the last time. This does nothing unless the values of all
     /// calls are known, because any other call might depend on any assignment.
     pub fn mark_last_reads(&mut self) {
-        if !self.entries.iter().all(Entry::has_known_value) {
+        if !self.entries.iter().all(CallInfo::has_known_value) {
             return;
         }
 
         // A later read of a value replaces an earlier one in the map.
         let last_reads: BTreeMap<Option<O::Value>, CallIndex> =
-            self.observers.iter().map(|&index| (self[index].required.clone(), index)).collect();
+            self.observers.iter().map(|&index| (self[index].required_value.clone(), index)).collect();
 
-        for entry in self.entries.iter_mut().filter(|entry| entry.role == Role::Overwrite) {
-            let last_read = last_reads.get(&entry.assigned);
+        for entry in self.entries.iter_mut().filter(|entry| entry.access_kind == AccessKind::Overwrite) {
+            let last_read = last_reads.get(&entry.assigned_value);
             entry.unread_from = Some(last_read.map_or(CallIndex::FIRST, |index| index.successor()));
         }
     }
@@ -150,7 +150,7 @@ impl<'a, O: Object> Calls<'a, O> {
     }
 
     /// Returns the first answered call from `first` on that has a required value.
-    pub fn next_observer(&self, first: CallIndex) -> Option<CallIndex> {
+    pub fn next_with_required_value(&self, first: CallIndex) -> Option<CallIndex> {
         starting_at(&self.observers, first).first().copied()
     }
 
@@ -175,7 +175,7 @@ pub(super) struct UnansweredSet {
 
 impl UnansweredSet {
     /// Creates an empty set with room for all unanswered calls.
-    pub fn new<O: Object>(calls: &Calls<'_, O>) -> UnansweredSet {
+    pub fn new<O: SequentialSpec>(calls: &Calls<'_, O>) -> UnansweredSet {
         let word_count = calls.unanswered_count().div_ceil(u32::BITS as usize);
         UnansweredSet { first: calls.first_unanswered, words: vec![0; word_count] }
     }

@@ -14,7 +14,7 @@
 //! order. So two prefixes that agree on these count as the same.
 
 use super::calls::{CallIndex, Calls, UnansweredSet};
-use crate::model::linearizability::object::{NEVER, Object};
+use crate::model::linearizability::object::{NEVER_ANSWERED, SequentialSpec};
 use crate::model::linearizability::tried::Tried;
 use std::collections::BTreeMap;
 
@@ -29,13 +29,13 @@ pub(super) struct Prefix<V> {
     /// The first answered call that was made too late to come next. Those before it are either included or `ready`.
     pub frontier: CallIndex,
     /// The time of the first response that is not explained yet. The next call must have been made by then.
-    pub deadline: u64,
+    pub first_unexplained_response: u64,
     /// The unanswered calls that are included.
     pub included_writes: UnansweredSet,
     /// The value of the key after the included calls.
     pub value: V,
     /// Whether the last call is an unanswered write, which no read has observed yet.
-    pub ends_unobserved: bool,
+    pub ends_with_unread_write: bool,
 }
 
 impl<V> Prefix<V> {
@@ -46,17 +46,17 @@ impl<V> Prefix<V> {
 
     /// Recomputes the deadline, and makes the calls ready that were made by then. The calls that the start state
     /// includes are skipped.
-    pub fn advance<O: Object>(&mut self, calls: &Calls<'_, O>, included_at_start: &[CallIndex]) {
+    pub fn advance<O: SequentialSpec>(&mut self, calls: &Calls<'_, O>, included_at_start: &[CallIndex]) {
         let responses = self.ready.iter().map(|&index| calls[index].call.responded_at);
-        self.deadline = responses.min().unwrap_or(NEVER);
+        self.first_unexplained_response = responses.min().unwrap_or(NEVER_ANSWERED);
 
         for index in calls.answered_from(self.frontier) {
             let call = calls[index].call;
-            if call.invoked_at > self.deadline {
+            if call.invoked_at > self.first_unexplained_response {
                 break;
             }
             if !included_at_start.contains(&index) {
-                self.deadline = self.deadline.min(call.responded_at);
+                self.first_unexplained_response = self.first_unexplained_response.min(call.responded_at);
                 self.ready.push(index);
             }
             self.frontier = index.successor();
@@ -84,14 +84,14 @@ impl<V: Clone + Ord> Visited<V> {
         let value_number = *self.value_numbers.entry(prefix.value.clone()).or_insert(next_number);
 
         self.buffer.clear();
-        self.buffer.push((value_number << 1) | u32::from(prefix.ends_unobserved));
-        self.buffer.push(prefix.frontier.to_word());
+        self.buffer.push((value_number << 1) | u32::from(prefix.ends_with_unread_write));
+        self.buffer.push(prefix.frontier.to_u32());
         self.buffer.extend(prefix.included_writes.words());
-        self.buffer.extend(prefix.ready.iter().map(|index| index.to_word()));
+        self.buffer.extend(prefix.ready.iter().map(|index| index.to_u32()));
 
         // These need no separator from the ready calls, which are all before the frontier.
         let included_ahead = included_at_start.iter().filter(|&&index| index >= prefix.frontier);
-        self.buffer.extend(included_ahead.map(|index| index.to_word()));
+        self.buffer.extend(included_ahead.map(|index| index.to_u32()));
 
         self.tried.insert(&self.buffer)
     }

@@ -11,7 +11,7 @@
 //!
 //! A prefix is abandoned if an upcoming call needs a value that can no longer arise ([`Pruning::is_hopeless`]).
 //!
-//! Some calls are not tried next ([`Pruning::choices`]):
+//! Some calls are not tried next ([`Pruning::next_calls_to_try`]):
 //!
 //! - Among calls with the same effect, all but the one that was answered first.
 //! - A write that would hide the effect of an unanswered write, because that could simply have been omitted.
@@ -19,7 +19,7 @@
 use super::calls::{CallIndex, Calls};
 use super::prefix::Prefix;
 use crate::model::linearizability::budget::{Budget, Limit};
-use crate::model::linearizability::object::{Call, Object, Role};
+use crate::model::linearizability::object::{AccessKind, Call, SequentialSpec};
 use std::cmp::Reverse;
 
 /// The most assignments that are examined to rule out a value. With more, the value counts as possible.
@@ -48,13 +48,13 @@ enum ReadFit {
 }
 
 /// The pruning rules for the calls of one search.
-pub(super) struct Pruning<'a, O: Object> {
+pub(super) struct Pruning<'a, O: SequentialSpec> {
     pub object: &'a O,
     pub calls: &'a Calls<'a, O>,
     pub mode: Mode,
 }
 
-impl<O: Object> Pruning<'_, O> {
+impl<O: SequentialSpec> Pruning<'_, O> {
     /// Includes the ready calls for which no later position is better, and appends their numbers to `order`.
     pub fn include_forced(
         &self,
@@ -67,7 +67,7 @@ impl<O: Object> Pruning<'_, O> {
 
         // An assignment replaces the current value, so it waits while that value may still be of use.
         let was_read_possible = self.include_reads(prefix, &blocked, order);
-        if !was_read_possible && !prefix.ends_unobserved {
+        if !was_read_possible && !prefix.ends_with_unread_write {
             self.include_unread_assignments(prefix, &blocked, order);
         }
         Ok(())
@@ -104,7 +104,7 @@ impl<O: Object> Pruning<'_, O> {
     /// Whether a call can come next as a read of `value`.
     fn read_fit(&self, index: CallIndex, value: &O::Value, blocked: &[CallIndex]) -> ReadFit {
         let entry = &self.calls[index];
-        if entry.role != Role::Read || is_among(index, blocked) {
+        if entry.access_kind != AccessKind::Read || is_among(index, blocked) {
             return ReadFit::Impossible;
         }
 
@@ -135,7 +135,7 @@ impl<O: Object> Pruning<'_, O> {
         for index in unread {
             let entry = &self.calls[index];
             order.push(entry.call.number);
-            if let Some(value) = &entry.assigned {
+            if let Some(value) = &entry.assigned_value {
                 prefix.value = value.clone();
             }
         }
@@ -156,7 +156,7 @@ impl<O: Object> Pruning<'_, O> {
             }
 
             budget.spend_work(ready.len())?;
-            if ready.iter().any(|&other| call.follows(self.calls[other].call)) {
+            if ready.iter().any(|&other| call.directly_follows(self.calls[other].call)) {
                 blocked.push(index);
             }
         }
@@ -165,16 +165,17 @@ impl<O: Object> Pruning<'_, O> {
 
     /// Returns whether a ready call, or the first later call with a required value, can no longer find its value.
     pub fn is_hopeless(&self, prefix: &Prefix<O::Value>, budget: &mut Budget<'_>) -> Result<bool, Limit> {
-        let upcoming = prefix.ready.iter().copied().chain(self.calls.next_observer(prefix.frontier));
+        let upcoming =
+            prefix.ready.iter().copied().chain(self.calls.next_with_required_value(prefix.frontier));
         for index in upcoming {
             let observer = &self.calls[index];
-            let Some(required) = &observer.required else { continue };
-            if O::may_become(&prefix.value, required) {
+            let Some(required_value) = &observer.required_value else { continue };
+            if O::may_become(&prefix.value, required_value) {
                 continue;
             }
 
             budget.spend_work(prefix.ready.len() + self.calls.unanswered_count())?;
-            if !self.may_be_assigned(required, prefix, observer.call.responded_at) {
+            if !self.may_be_assigned(required_value, prefix, observer.call.responded_at) {
                 return Ok(true);
             }
         }
@@ -202,7 +203,7 @@ impl<O: Object> Pruning<'_, O> {
 
     /// Whether a call assigns the required value, or one that may become it.
     fn may_lead_to(&self, index: CallIndex, required: &O::Value) -> bool {
-        self.calls[index].assigned.as_ref().is_some_and(|value| O::may_become(value, required))
+        self.calls[index].assigned_value.as_ref().is_some_and(|value| O::may_become(value, required))
     }
 
     fn is_made_by(&self, index: CallIndex, deadline: u64) -> bool {
@@ -217,14 +218,14 @@ impl<O: Object> Pruning<'_, O> {
     }
 
     /// Returns the calls that are worth trying after an incomplete prefix, the most likely one last.
-    pub fn choices(
+    pub fn next_calls_to_try(
         &self,
         prefix: &Prefix<O::Value>,
         budget: &mut Budget<'_>,
     ) -> Result<Vec<CallIndex>, Limit> {
         // 1. Start with the ready calls, and the unanswered writes that a remaining call may read.
         let first_ready = prefix.ready[0];
-        let unanswered = self.unused_writes(prefix, prefix.deadline);
+        let unanswered = self.unused_writes(prefix, prefix.first_unexplained_response);
         let mut choices = prefix.ready.clone();
         choices.extend(unanswered.filter(|&index| !self.calls[index].is_unread_from(first_ready)));
 
@@ -233,8 +234,8 @@ impl<O: Object> Pruning<'_, O> {
         choices.retain(|&index| !is_among(index, &blocked));
 
         // 3. Do not hide an unanswered write that nothing has observed.
-        if prefix.ends_unobserved {
-            choices.retain(|&index| self.calls[index].role != Role::Overwrite);
+        if prefix.ends_with_unread_write {
+            choices.retain(|&index| self.calls[index].access_kind != AccessKind::Overwrite);
         }
 
         // 4. Among calls with the same effect, keep the one that was answered first.

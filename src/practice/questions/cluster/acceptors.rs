@@ -2,10 +2,10 @@
 
 use super::{Draft, text};
 use crate::model::overview::StateCell;
-use crate::model::{Ballot, Datum, NodeId, NodeSet, UiText, majority};
+use crate::model::{Ballot, Datum, NodeId, NodeSet, UiText, majority_size};
 use crate::practice::givens::Givens;
 use crate::practice::rng::{Rng, shuffle};
-use crate::search::exact::acceptors::{Verdict, adoptable, is_open, verdict};
+use crate::search::exact::acceptors::{ValueStatus, adoptable, is_open, verdict};
 
 const NODES: u8 = 5;
 /// The value that the proposer of each round wants.
@@ -22,7 +22,7 @@ fn random_run(rng: &mut Rng) -> Acceptors {
         // Phase 1: the proposer adopts the highest proposal that a random majority reports (P2c).
         shuffle(rng, &mut nodes);
         let ballot = Ballot { round, proposer: nodes[0] };
-        let majority = &nodes[..majority(nodes.len())];
+        let majority = &nodes[..majority_size(nodes.len())];
         let reported = majority.iter().filter_map(|node| acceptors[node.index()]).max();
         let value = reported.map_or(client_value, |(_, value)| value);
 
@@ -59,7 +59,7 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
     why.push(text("closed"));
 
     let mut possible = held_values;
-    possible.retain(|value| verdict(&acceptors, value) != Verdict::Impossible);
+    possible.retain(|value| verdict(&acceptors, value) != ValueStatus::Impossible);
     let trap = if possible.len() == 1 { "one-value-left" } else { "several-values-left" };
     Some(Draft { trap, givens, right: only_values(&possible), other_answers, why })
 }
@@ -90,7 +90,7 @@ fn givens(acceptors: &Acceptors) -> Givens {
         let cell = match *accepted {
             Some((ballot, value)) => {
                 let text = UiText::plain("table.proposal").with("value", String::from(value));
-                StateCell::of_text(text.with("ballot", ballot)).hue(ballot.hue())
+                StateCell::of_text(text.with("ballot", ballot)).with_hue(ballot.hue())
             }
             None => StateCell::new(Datum::Nothing),
         };

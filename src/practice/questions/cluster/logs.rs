@@ -6,10 +6,10 @@
 
 use super::{Draft, text};
 use crate::model::overview::{StateCell, Tile};
-use crate::model::{NodeId, NodeSet, UiText, majority};
+use crate::model::{NodeId, NodeSet, UiText, majority_size};
 use crate::practice::givens::Givens;
 use crate::practice::rng::Rng;
-use crate::search::exact::logs::{self, EntryVerdict, Verdict};
+use crate::search::exact::logs::{self, EntryStatus, EntryVerdict};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
@@ -153,7 +153,7 @@ pub(super) fn safe_entries(rng: &mut Rng) -> Option<Draft> {
     let logs = random_run(rng, LARGE_CLUSTER)?.logs;
     let verdicts = logs::verdicts(&logs)?;
     let (safe, mut not_safe): (Vec<_>, Vec<_>) =
-        verdicts.iter().partition(|entry| entry.verdict == Verdict::Safe);
+        verdicts.iter().partition(|entry| entry.verdict == EntryStatus::Safe);
     let last_safe = safe.last().copied();
 
     // The most tempting wrong answer is the unsafe entry with the most copies. The explanation names the election that
@@ -165,7 +165,7 @@ pub(super) fn safe_entries(rng: &mut Rng) -> Option<Draft> {
     }
     let (winner, voters) = tempting.overwritten_by()?;
 
-    let trap = if copies(&logs, tempting) >= majority(logs.len()) {
+    let trap = if copies(&logs, tempting) >= majority_size(logs.len()) {
         "majority-at-risk"
     } else if last_safe.is_some() {
         "safe-prefix"

@@ -113,7 +113,7 @@ pub(super) fn has_proposer(view: &NodeView<'_>) -> bool {
 
 /// Whether the node has completed phase 1.
 pub(super) fn leads(view: &NodeView<'_>) -> bool {
-    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Word("lead")
+    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Keyword("lead")
 }
 
 pub(super) fn is_preparing(view: &NodeView<'_>) -> bool {

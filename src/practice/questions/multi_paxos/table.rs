@@ -2,7 +2,7 @@
 //! mention.
 
 use super::slots::{Proposals, decided, open_slot, own_proposals, proposer_ballot, reported_proposals, slot};
-use crate::model::overview::{Round, StateCell, Tile};
+use crate::model::overview::{StateCell, Tile, TrackedRound};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::practice::givens::{Givens, NO_HUE, round_in_phase, uncommitted_tile};
 use crate::practice::view::NodeView;
@@ -42,7 +42,7 @@ fn label_in_slot(proposals: &Proposals, slot: Option<u64>) -> Option<String> {
 pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
     let me = view.me.id;
     let promised = view.own_ballot(&fields::PROMISED);
-    givens.set_cell("promise", me, StateCell::new(promised).hue(promised.map_or(NO_HUE, Ballot::hue)));
+    givens.set_cell("promise", me, StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)));
     givens.set_cell("applied", me, StateCell::new(view.own_field(&fields::APPLIED)));
 
     // A decision replaces the accepted proposal of its slot.
@@ -70,7 +70,7 @@ fn fill_sender(view: &NodeView<'_>, sender: NodeId, givens: &mut Givens) {
     if view.message_kind() == "promise"
         && let Some(ballot) = ballot
     {
-        givens.set_cell("promise", sender, StateCell::new(ballot).hue(ballot.hue()));
+        givens.set_cell("promise", sender, StateCell::new(ballot).with_hue(ballot.hue()));
     }
     set_proposals(givens, sender, &reported_proposals(view));
 
@@ -117,7 +117,7 @@ fn decided_tile(value: &Datum) -> Tile {
 }
 
 /// The ballot or slot that the message belongs to, at the phase of the message.
-fn round(view: &NodeView<'_>) -> Option<Round> {
+fn round(view: &NodeView<'_>) -> Option<TrackedRound> {
     let ballot_title = UiText::plain("tracker.ballot").with("ballot", view.message_field("ballot"));
     let slot_title = UiText::plain("practice.table.slot-round").with("index", slot(view));
     match view.message_kind() {

@@ -64,7 +64,7 @@ pub(super) fn promises(view: &NodeView<'_>) -> NodeSet {
 }
 
 pub(super) fn is_preparing(view: &NodeView<'_>) -> bool {
-    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Word("prepare")
+    record_field(&view.own_field(&fields::PROPOSER), "phase") == Datum::Keyword("prepare")
 }
 
 /// Whether the node is collecting promises for this ballot.
@@ -154,12 +154,13 @@ pub(super) fn is_counted(view: &NodeView<'_>) -> bool {
 
 /// The nodes whose Accepted for this ballot arrived before this message.
 pub(super) fn earlier_acceptors(view: &NodeView<'_>) -> NodeSet {
-    let ballot_key = view.message_ballot("ballot").map_or(0, Ballot::key);
+    let ballot_key = view.message_ballot("ballot").map_or(0, Ballot::to_key);
     let mut acceptors = NodeSet::default();
 
     // The field `heard` has one flag for each ballot and node.
     for node in NodeId::all(view.node_count as u8) {
-        if let Some(flag) = fields::HEARD.nodes_in([node].into_iter().collect(), ballot_key).next()
+        if let Some(flag) =
+            fields::ACCEPTANCES.nodes_in_epoch([node].into_iter().collect(), ballot_key).next()
             && view.me.read(flag) == Datum::Flag(true)
         {
             acceptors.insert(node);

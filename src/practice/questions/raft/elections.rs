@@ -180,7 +180,7 @@ fn keeps_term_and_vote(view: &NodeView<'_>, step: &Step) -> bool {
 
 /// The term and the vote after the step.
 fn term_and_vote_after(view: &NodeView<'_>, step: &Step) -> (u64, Option<NodeId>) {
-    let after = step.change.as_ref().map_or(view.me, |(_, after)| after);
+    let after = step.before_and_after.as_ref().map_or(view.me, |(_, after)| after);
     let vote = if let Some(Datum::Node(node)) = after.field(fields::VOTE.name) { Some(node) } else { None };
     (number(after.field(fields::TERM.name)), vote)
 }
@@ -305,15 +305,15 @@ pub(super) static YIELD: PracticeQuestion = PracticeQuestion {
 
 /// Whether the node is a follower after the step.
 fn is_follower(step: &Step) -> bool {
-    let after = step.change.as_ref().and_then(|(_, after)| after.field(fields::ROLE.name));
-    after == Some(Datum::Word("follower"))
+    let after = step.before_and_after.as_ref().and_then(|(_, after)| after.field(fields::ROLE.name));
+    after == Some(Datum::Keyword("follower"))
 }
 
 /// There is a leader in the term of the message, or in a later one.
 const LEADER: Objective = Objective {
     reached: |sim, _, message| {
         let term = message.map_or(0, |message| message.epoch());
-        let mut nodes = sim.config().all().map(|node| sim.node(node));
+        let mut nodes = sim.config().node_ids().map(|node| sim.node(node));
         nodes.any(|node| is_running_leader(&node) && node.epoch >= term)
     },
     text_key: "practice.slower.leader",
@@ -322,12 +322,12 @@ const LEADER: Objective = Objective {
 /// The node follows the leader of the newest term.
 const FOLLOWS: Objective = Objective {
     reached: |sim, me, _| {
-        let mut nodes: Vec<NodeFacts> = sim.config().all().map(|node| sim.node(node)).collect();
+        let mut nodes: Vec<NodeFacts> = sim.config().node_ids().map(|node| sim.node(node)).collect();
         let newest_term = nodes.iter().map(|node| node.epoch).max();
         nodes.retain(|node| Some(node.epoch) == newest_term);
 
         let has_stopped_campaigning =
-            nodes.iter().any(|node| node.id == me && node.status.doing != Activity::Asks);
+            nodes.iter().any(|node| node.id == me && node.status.activity != Activity::Campaigning);
         has_stopped_campaigning && nodes.iter().any(is_running_leader)
     },
     text_key: "practice.slower.follows",

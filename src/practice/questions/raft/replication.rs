@@ -79,7 +79,7 @@ fn accepts_entries(view: &NodeView<'_>) -> bool {
 
 /// Whether an entry in the message has a different term than the node's entry at the same index.
 fn has_conflict(view: &NodeView<'_>) -> bool {
-    view.entries().conflict(&view.log()).is_some()
+    view.entries().first_conflict(&view.log()).is_some()
 }
 
 fn has_all_entries(view: &NodeView<'_>) -> bool {
@@ -198,7 +198,7 @@ fn commits_nothing(view: &NodeView<'_>) -> bool {
 
 /// The commit index after the step.
 fn commit_index_after(view: &NodeView<'_>, step: &Step) -> u64 {
-    let after = step.change.as_ref().map(|(_, after)| number(after.field(fields::COMMIT.name)));
+    let after = step.before_and_after.as_ref().map(|(_, after)| number(after.field(fields::COMMIT.name)));
     after.unwrap_or(own_commit(view))
 }
 

@@ -5,8 +5,8 @@ use super::running_proposers;
 use crate::model::overview::{Grid, Observation, Tone};
 use crate::model::{Facts, NodeSet, UiText};
 use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::multi_paxos::guarantees::slots;
-use crate::protocol::paxos::explain::overview::bands::choices;
+use crate::protocol::multi_paxos::guarantees::records_by_slot;
+use crate::protocol::paxos::explain::overview::bands::chosen_values;
 
 /// The observations about the slots that a grid has columns for.
 pub(super) fn observe(grid: &Grid, facts: &Facts) -> Vec<Observation> {
@@ -20,7 +20,7 @@ pub(super) fn observe(grid: &Grid, facts: &Facts) -> Vec<Observation> {
 }
 
 fn servers_where(facts: &Facts, test: impl Fn(&MultiPaxos) -> bool) -> NodeSet {
-    facts.nodes.iter().filter(|node| test(node.of())).map(|node| node.id).collect()
+    facts.nodes.iter().filter(|node| test(node.state_as())).map(|node| node.id).collect()
 }
 
 /// The acceptors that chose a slot's value and whose promises the newest proposer has counted, until it learns that value.
@@ -30,11 +30,11 @@ fn overlap(slot: u64, facts: &Facts) -> Option<Observation> {
         return None;
     }
 
-    let choices = choices(slots(facts.safety()).get(slot)?, facts);
+    let choices = chosen_values(records_by_slot(facts.safety()).get(slot)?, facts);
     let choice = choices.first().filter(|choice| choice.ballot < proposer.ballot)?;
-    let in_both = proposer.promises.among(choice.acceptors);
-    let has_overlap = proposer.promises.len() >= facts.config.quorum() && facts.rules_hold();
-    has_overlap.then(|| Observation::overlap("observed.in-both".into(), in_both, slot))
+    let in_both = proposer.promises.intersection(choice.acceptors);
+    let has_overlap = proposer.promises.len() >= facts.config.quorum() && facts.assumptions_hold();
+    has_overlap.then(|| Observation::of_quorum_overlap("observed.in-both".into(), in_both, slot))
 }
 
 /// The nodes that know a slot's decision, but cannot apply it because they lack that of the same earlier slot.
@@ -43,21 +43,22 @@ fn behind_gap(slot: u64, facts: &Facts) -> Option<Observation> {
         let next = server.last_applied + 1;
         (next < slot && server.decided.contains_key(&slot)).then_some(next)
     };
-    let gap = facts.nodes.iter().find_map(|node| gap_of(node.of())).filter(|_| facts.rules_hold())?;
+    let gap =
+        facts.nodes.iter().find_map(|node| gap_of(node.state_as())).filter(|_| facts.assumptions_hold())?;
 
     let waiting = servers_where(facts, |server| gap_of(server) == Some(gap));
     let text = UiText::plain("observed.behind-gap").with("gap", gap).with("names", waiting);
-    Some(Observation::fate(text, Tone::Pending, waiting, slot))
+    Some(Observation::of_entry_fate(text, Tone::Pending, waiting, slot))
 }
 
 fn unknown_choice(slot: u64, facts: &Facts) -> Option<Observation> {
-    if facts.nodes.iter().any(|node| node.of::<MultiPaxos>().decided.contains_key(&slot)) {
+    if facts.nodes.iter().any(|node| node.state_as::<MultiPaxos>().decided.contains_key(&slot)) {
         return None;
     }
 
-    let chosen = slots(facts.safety()).get(slot)?.chosen.first()?;
+    let chosen = records_by_slot(facts.safety()).get(slot)?.chosen.first()?;
     let holders = servers_where(facts, |server| {
         server.disk.accepted.get(&slot).is_some_and(|(_, value)| value == chosen)
     });
-    (!holders.is_empty()).then(|| Observation::fate("observed.chosen", Tone::Good, holders, slot))
+    (!holders.is_empty()).then(|| Observation::of_entry_fate("observed.chosen", Tone::Good, holders, slot))
 }

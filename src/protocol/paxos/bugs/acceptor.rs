@@ -31,13 +31,13 @@ impl Paxos {
 
         if let Some(lock) = self.lock_against(ballot, &world) {
             self.refuse_rival(from, ballot, lock, out);
-        } else if world.breaks(&rules::REFUSE_NUMBERS) && !should_refuse {
+        } else if world.has_bug(&rules::REFUSE_NUMBERS) && !should_refuse {
             self.refuse_without_cause(from, ballot, out);
-        } else if world.breaks(&rules::NO_BALLOTS) && should_refuse {
+        } else if world.has_bug(&rules::NO_BALLOTS) && should_refuse {
             self.promise_lower_ballot(from, ballot, out);
-        } else if world.breaks(&rules::NO_PROMISE) && promised < Some(ballot) {
+        } else if world.has_bug(&rules::NO_PROMISE) && promised < Some(ballot) {
             self.report_without_promising(from, ballot, out);
-        } else if world.breaks(&rules::REPORT_NOTHING) && !should_refuse && self.disk.accepted.is_some() {
+        } else if world.has_bug(&rules::REPORT_NOTHING) && !should_refuse && self.disk.accepted.is_some() {
             self.promise_without_reporting(from, ballot, out);
         } else {
             self.handle_prepare(from, ballot, out);
@@ -54,11 +54,11 @@ impl Paxos {
 
         if locks_proposals && let Some(lock) = self.lock_against(ballot, &world) {
             self.refuse_rival(from, ballot, lock, out);
-        } else if world.breaks(&rules::REFUSE_NUMBERS) && promised <= Some(ballot) {
+        } else if world.has_bug(&rules::REFUSE_NUMBERS) && promised <= Some(ballot) {
             self.refuse_without_cause(from, ballot, out);
         } else if let Some(answer) = self.wrong_answer(&proposal, &world) {
             self.answer_wrongly(from, proposal, answer, out);
-        } else if world.breaks(&rules::ACCEPT_KEEPS_PROMISE) && promised < Some(ballot) {
+        } else if world.has_bug(&rules::ACCEPT_KEEPS_PROMISE) && promised < Some(ballot) {
             self.accept_without_promising(from, proposal, out);
         } else {
             self.handle_propose(from, proposal, out);
@@ -67,7 +67,7 @@ impl Paxos {
 
     /// With `lock-on-prepare`, the promise that binds this acceptor to another proposer than that of a higher ballot.
     fn lock_against(&self, ballot: Ballot, world: &World) -> Option<Ballot> {
-        if !world.breaks(&rules::LOCK_ON_PREPARE) {
+        if !world.has_bug(&rules::LOCK_ON_PREPARE) {
             return None;
         }
         self.disk.promised.filter(|promised| promised.proposer != ballot.proposer && *promised < ballot)
@@ -75,30 +75,33 @@ impl Paxos {
 
     /// `lock-on-prepare`: refuses a higher ballot because the promise `lock` was made to another proposer.
     fn refuse_rival(&self, from: NodeId, ballot: Ballot, lock: Ballot, out: &mut Out) {
-        let reason = out.because(&rules::PROMISE).broken(&rules::LOCK_ON_PREPARE).with("ballot", ballot);
-        reason.had("promised", lock, &PROMISED).with("first", lock.proposer);
+        let reason = out.because(&rules::PROMISE).violated_by(&rules::LOCK_ON_PREPARE).with("ballot", ballot);
+        reason.with_old_value("promised", lock, &PROMISED).with("first", lock.proposer);
         self.refuse(from, ballot, out);
     }
 
     /// `refuse-numbers`: refuses a ballot although no higher one was promised.
     fn refuse_without_cause(&self, from: NodeId, ballot: Ballot, out: &mut Out) {
-        let reason = out.because(&rules::ACCEPT).broken(&rules::REFUSE_NUMBERS).with("ballot", ballot);
-        reason.had("promised", self.disk.promised, &PROMISED);
+        let reason = out.because(&rules::ACCEPT).violated_by(&rules::REFUSE_NUMBERS).with("ballot", ballot);
+        reason.with_old_value("promised", self.disk.promised, &PROMISED);
         self.refuse(from, ballot, out);
     }
 
     /// `no-ballots`: answers with Promise although a higher ballot was promised.
     fn promise_lower_ballot(&self, from: NodeId, ballot: Ballot, out: &mut Out) {
-        let reason = out.because(&rules::REFUSE_PREPARE).broken(&rules::NO_BALLOTS).with("ballot", ballot);
-        reason.had("promised", self.disk.promised, &PROMISED).with("rule", rules::REFUSE_PREPARE.name);
+        let reason =
+            out.because(&rules::REFUSE_PREPARE).violated_by(&rules::NO_BALLOTS).with("ballot", ballot);
+        reason
+            .with_old_value("promised", self.disk.promised, &PROMISED)
+            .with("rule", rules::REFUSE_PREPARE.name);
         self.send_unrecorded_promise(from, ballot, out);
     }
 
     /// `no-promise`: reports the accepted proposal, but remains free to accept a lower ballot.
     fn report_without_promising(&self, from: NodeId, ballot: Ballot, out: &mut Out) {
-        let reason = out.because(&rules::PROMISE).broken(&rules::NO_PROMISE).with("ballot", ballot);
-        reason.had("promised", self.disk.promised, &PROMISED);
-        reason.had("reported", format_proposal(self.accepted()), &ACCEPTED);
+        let reason = out.because(&rules::PROMISE).violated_by(&rules::NO_PROMISE).with("ballot", ballot);
+        reason.with_old_value("promised", self.disk.promised, &PROMISED);
+        reason.with_old_value("reported", format_proposal(self.accepted()), &ACCEPTED);
         self.send_unrecorded_promise(from, ballot, out);
     }
 
@@ -111,7 +114,7 @@ impl Paxos {
     /// `report-nothing`: the Promise leaves out the accepted proposal.
     fn promise_without_reporting(&mut self, from: NodeId, ballot: Ballot, out: &mut Out) {
         self.explain_prepare(ballot, out);
-        out.reason().broken(&rules::REPORT_NOTHING);
+        out.last_reason().violated_by(&rules::REPORT_NOTHING);
         self.promise(from, ballot, None, out);
     }
 
@@ -120,14 +123,14 @@ impl Paxos {
         let (ballot, _) = *proposal;
         let should_accept = self.disk.promised <= Some(ballot);
 
-        let answer = if world.breaks(&rules::FIRST_COME_VOTE) {
+        let answer = if world.has_bug(&rules::FIRST_COME_VOTE) {
             // Only the first proposal is accepted, whatever its ballot.
             let is_first = self.accepted().is_none_or(|accepted| accepted == proposal);
             WrongAnswer { bug: &rules::FIRST_COME_VOTE, rule: &rules::ACCEPT, accepts: is_first }
-        } else if world.breaks(&rules::NO_BALLOTS) && !should_accept {
+        } else if world.has_bug(&rules::NO_BALLOTS) && !should_accept {
             // A ballot below the promise is accepted, too.
             WrongAnswer { bug: &rules::NO_BALLOTS, rule: &rules::REFUSE_PROPOSE, accepts: true }
-        } else if world.breaks(&rules::ACCEPT_STRICT) && self.disk.promised == Some(ballot) {
+        } else if world.has_bug(&rules::ACCEPT_STRICT) && self.disk.promised == Some(ballot) {
             // The promised ballot itself is refused.
             WrongAnswer { bug: &rules::ACCEPT_STRICT, rule: &rules::ACCEPT, accepts: false }
         } else {
@@ -142,17 +145,17 @@ impl Paxos {
         let WrongAnswer { bug, rule, accepts } = answer;
         let (ballot, ref value) = proposal;
 
-        let reason = out.because(rule).broken(bug).with("ballot", ballot).with("value", value);
-        reason.had("promised", self.disk.promised, &PROMISED).with("rule", rule.name);
+        let reason = out.because(rule).violated_by(bug).with("ballot", ballot).with("value", value);
+        reason.with_old_value("promised", self.disk.promised, &PROMISED).with("rule", rule.name);
         if *bug == rules::FIRST_COME_VOTE {
             reason.with("answer", if accepts { "accepts" } else { "refuses" });
-            reason.had("accepted", format_proposal(self.accepted()), &ACCEPTED);
+            reason.with_old_value("accepted", format_proposal(self.accepted()), &ACCEPTED);
         }
 
         if !accepts {
             return self.refuse(from, ballot, out);
         }
-        if !out.world.breaks(&rules::ACCEPT_KEEPS_PROMISE) {
+        if !out.world.has_bug(&rules::ACCEPT_KEEPS_PROMISE) {
             self.disk.promised = self.disk.promised.max(Some(ballot));
         }
         self.accept(from, proposal, out);
@@ -163,7 +166,7 @@ impl Paxos {
         self.explain_propose(&proposal, out);
         let is_repeated = self.accepted() == Some(&proposal);
         if !is_repeated {
-            out.reason().broken(&rules::ACCEPT_KEEPS_PROMISE);
+            out.last_reason().violated_by(&rules::ACCEPT_KEEPS_PROMISE);
         }
         self.accept(from, proposal, out);
     }

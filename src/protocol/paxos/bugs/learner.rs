@@ -6,7 +6,7 @@
 
 use crate::model::{Ballot, Command, Datum, NodeId, NodeSet};
 use crate::protocol::World;
-use crate::protocol::paxos::fields::HEARD;
+use crate::protocol::paxos::fields::ACCEPTANCES;
 use crate::protocol::paxos::{Out, Paxos, Proposal, rules};
 
 impl Paxos {
@@ -46,7 +46,7 @@ impl Paxos {
 
     /// With `count-values`, the acceptors of a value at any ballot, if together they are a majority.
     fn majority_across_ballots(&self, value: &Command, world: &World) -> Option<NodeSet> {
-        if !world.breaks(&rules::COUNT_VALUES) {
+        if !world.has_bug(&rules::COUNT_VALUES) {
             return None;
         }
 
@@ -59,8 +59,8 @@ impl Paxos {
         let quorum = out.world.config.quorum();
         let ballots: Vec<Datum> = self.tallies_of(value).map(|(ballot, _)| ballot.into()).collect();
 
-        let reason = out.because(&rules::CHOSEN).broken(&rules::COUNT_VALUES).with("ballots", ballots);
-        reason.had("voters", voters, HEARD.nodes(voters)).with("count", voters.len());
+        let reason = out.because(&rules::CHOSEN).violated_by(&rules::COUNT_VALUES).with("ballots", ballots);
+        reason.with_old_value("voters", voters, ACCEPTANCES.nodes(voters)).with("count", voters.len());
         reason.with("ballot", *ballot).with("value", value).with("quorum", quorum);
     }
 }
@@ -69,8 +69,10 @@ impl Paxos {
 fn explain_half_quorum((ballot, value): &Proposal, voters: NodeSet, out: &mut Out) {
     let config = out.world.config;
 
-    let reason = out.because(&rules::ACCEPTED_MISSING).broken_with_text(&rules::QUORUM_HALF, "decides");
+    let reason = out.because(&rules::ACCEPTED_MISSING).violated_by_with_text(&rules::QUORUM_HALF, "decides");
     reason.with("nodes", config.acceptors().len()).with("rule", rules::ACCEPTED_MISSING.name);
-    reason.had("voters", voters, HEARD.nodes_in(voters, ballot.key())).with("count", voters.len());
+    reason
+        .with_old_value("voters", voters, ACCEPTANCES.nodes_in_epoch(voters, ballot.to_key()))
+        .with("count", voters.len());
     reason.with("ballot", *ballot).with("value", value).with("quorum", config.quorum());
 }

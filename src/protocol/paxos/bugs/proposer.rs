@@ -38,7 +38,7 @@ impl Paxos {
 
         let persisted_round = self.disk.highest_round;
         if let Some(ballot) = self.take_given_ballot(out) {
-            if out.world.breaks(&rules::REUSE_NUMBER) {
+            if out.world.has_bug(&rules::REUSE_NUMBER) {
                 self.disk.highest_round = persisted_round;
             }
             return self.open_ballot(ballot, client_value, out);
@@ -54,11 +54,11 @@ impl Paxos {
 
     /// Sends the first message of a ballot: Prepare, or with `skip-prepare` a Propose with the client's value.
     fn open_ballot(&mut self, ballot: Ballot, client_value: Command, out: &mut Out) {
-        if !out.breaks(&rules::SKIP_PREPARE) {
+        if !out.has_bug(&rules::SKIP_PREPARE) {
             return self.send_prepare(ballot, client_value, out);
         }
 
-        out.reason().with("value", &client_value);
+        out.last_reason().with("value", &client_value);
         self.enter_ballot(Phase::Propose, ballot, client_value, out);
         self.send_propose(ballot, None, out);
     }
@@ -87,7 +87,7 @@ impl Paxos {
         }
 
         // 3. Propose the value that a bug picks, or else the correct one.
-        self.explain_choice(ballot, out);
+        self.explain_value_choice(ballot, out);
         let adopted = match self.wrong_value(&out.world) {
             Some((bug, value)) => {
                 self.explain_wrong_value(bug, &value, out);
@@ -109,7 +109,7 @@ impl Paxos {
     /// Keeps a reported proposal, in the order of ballots, if a bug needs more reports than the highest-numbered one.
     fn collect_report(&mut self, accepted: Option<&Proposal>, world: &World) {
         let bugs = [&rules::ADOPT_LOWEST, &rules::ADOPT_IF_MAJORITY, &rules::ADOPT_MOST_COMMON];
-        if bugs.iter().any(|bug| world.breaks(bug)) {
+        if bugs.iter().any(|bug| world.has_bug(bug)) {
             self.reports.extend(accepted.cloned());
             self.reports.sort_unstable();
         }
@@ -119,26 +119,26 @@ impl Paxos {
     fn explain_wrong_value(&self, bug: &'static InjectedBug, value: &Command, out: &mut Out) {
         let reports: Vec<Datum> =
             self.reports.iter().map(|proposal| format_proposal(Some(proposal)).into()).collect();
-        out.reason().with("reports", reports).with("proposed", value).broken(bug);
+        out.last_reason().with("reports", reports).with("proposed", value).violated_by(bug);
     }
 
     /// An enabled bug that proposes another value than a correct proposer would, together with that value.
     fn wrong_value(&self, world: &World) -> Option<(&'static InjectedBug, Command)> {
-        let Some((_, correct_value)) = &self.reported else {
-            if world.breaks(&rules::ADOPT_NOTHING) {
+        let Some((_, correct_value)) = &self.highest_reported else {
+            if world.has_bug(&rules::ADOPT_NOTHING) {
                 return Some((&rules::ADOPT_NOTHING, NOTHING_REPORTED.into()));
             }
             return None;
         };
 
-        let bug = *rules::ADOPT_HIGHEST.breakages.iter().find(|bug| world.breaks(bug))?;
+        let bug = *rules::ADOPT_HIGHEST.bugs.iter().find(|bug| world.has_bug(bug))?;
         let value = self.value_adopted_by(bug)?;
         if value == correct_value { None } else { Some((bug, value.clone())) }
     }
 
     /// The value that a bug picks instead of that of the highest-numbered proposal reported.
     fn value_adopted_by(&self, bug: &InjectedBug) -> Option<&Command> {
-        let client_value = &self.proposer.as_ref()?.wish;
+        let client_value = &self.proposer.as_ref()?.client_value;
 
         if *bug == rules::ADOPT_LOWEST {
             self.reports.first().map(|(_, value)| value)
@@ -176,9 +176,9 @@ pub(crate) fn counted_ballot<P: Protocol>(
     out: &mut Effects<P>,
 ) -> Ballot {
     match preparing {
-        Some(current) if promised < current && out.world.breaks(&rules::COUNT_OLD_PROMISE) => {
-            let reason = out.because(&rules::STALE_PROMISE).broken(&rules::COUNT_OLD_PROMISE);
-            reason.with("ballot", promised).had("present", current, field);
+        Some(current) if promised < current && out.world.has_bug(&rules::COUNT_OLD_PROMISE) => {
+            let reason = out.because(&rules::STALE_PROMISE).violated_by(&rules::COUNT_OLD_PROMISE);
+            reason.with("ballot", promised).with_old_value("present", current, field);
             current
         }
         _ => promised,
@@ -194,7 +194,7 @@ pub(crate) fn next_ballot<P: Protocol>(
     seen_round: u64,
     out: &mut Effects<P>,
 ) -> Ballot {
-    if !out.breaks(&rules::REUSE_NUMBER) {
+    if !out.has_bug(&rules::REUSE_NUMBER) {
         return proposer::next_ballot(highest_round, promised, seen_round, out);
     }
 

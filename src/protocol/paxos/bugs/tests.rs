@@ -14,10 +14,16 @@ fn compare_random_run(seed: u64, followed: &mut BTreeSet<&'static str>) {
     let size = 1 + (seed % 5) as u8;
     let mut config = Config::default();
     config.nodes = size;
-    let world = World { config, broken: BugSet::default(), live: NodeSet::full(size), now: 0, begun: true };
+    let world = World {
+        config,
+        injected_bugs: BugSet::default(),
+        live: NodeSet::full(size),
+        now: 0,
+        has_run_begun: true,
+    };
 
     let mut rng = Rng::new(seed);
-    let mut nodes: Vec<Paxos> = config.all().map(|id| Paxos { id, ..Paxos::default() }).collect();
+    let mut nodes: Vec<Paxos> = config.node_ids().map(|id| Paxos { id, ..Paxos::default() }).collect();
     let mut in_flight: Vec<(NodeId, Input<Paxos>)> = Vec::new();
 
     for _ in 0..STEPS_PER_RUN {
@@ -68,8 +74,8 @@ fn step_both(node: &mut Paxos, input: Input<Paxos>, world: World, seed: u64) -> 
     node.step(input, &mut expected);
 
     assert_eq!(&buggy_node, node, "seed {seed}");
-    assert_eq!(format!("{:?}", actual.all), format!("{:?}", expected.all), "seed {seed}");
-    expected.all
+    assert_eq!(format!("{:?}", actual.list), format!("{:?}", expected.list), "seed {seed}");
+    expected.list
 }
 
 #[test]

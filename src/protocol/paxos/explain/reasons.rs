@@ -6,7 +6,9 @@
 //! `looks_at` and `looked_at` name a field in the same way, without adding a value. `with_text` replaces the rule's
 //! usual sentence with that of a special case. The strings are the names of the placeholders in those sentences.
 
-use super::fields::{ACCEPTED, DECIDED, HEARD, PROMISED, PROMISES, PROPOSAL, ROUND, SEEN, format_proposal};
+use super::fields::{
+    ACCEPTANCES, ACCEPTED, DECIDED, PROMISED, PROMISES, PROPOSAL, ROUND, SEEN, format_proposal,
+};
 use super::rules;
 use crate::model::{Ballot, Command, NodeSet};
 use crate::protocol::paxos::roles::Role;
@@ -17,9 +19,9 @@ use std::cmp::Ordering;
 impl Paxos {
     /// A node starts with its disk.
     pub(crate) fn explain_restart(&self, out: &mut Out) {
-        let reason = out.because(&rules::RESTART).had("promised", self.disk.promised, &PROMISED);
-        reason.had("accepted", format_proposal(self.disk.accepted.as_ref()), &ACCEPTED);
-        reason.had("round", self.disk.highest_round, &ROUND);
+        let reason = out.because(&rules::RESTART).with_old_value("promised", self.disk.promised, &PROMISED);
+        reason.with_old_value("accepted", format_proposal(self.disk.accepted.as_ref()), &ACCEPTED);
+        reason.with_old_value("round", self.disk.highest_round, &ROUND);
         if self.role == Role::Proposer {
             reason.with_text("rule.paxos.restart-proposer");
         } else if self.disk.promised.is_none() {
@@ -30,10 +32,12 @@ impl Paxos {
     /// A client is turned away, because the decision is known or this node is already proposing.
     pub(crate) fn explain_rejected_request(&self, value: Command, out: &mut Out) {
         if let Some(decided) = &self.decided {
-            out.because(&rules::REQUEST_DECIDED).with("value", value).had("decided", decided, &DECIDED);
+            out.because(&rules::REQUEST_DECIDED)
+                .with("value", value)
+                .with_old_value("decided", decided, &DECIDED);
         } else if let Some(proposer) = &self.proposer {
-            let reason = out.because(&rules::REQUEST_BUSY).looked_at(&PROPOSAL).with("value", value);
-            reason.with("wish", &proposer.wish).with("ballot", proposer.ballot);
+            let reason = out.because(&rules::REQUEST_BUSY).reading_old(&PROPOSAL).with("value", value);
+            reason.with("wish", &proposer.client_value).with("ballot", proposer.ballot);
         }
     }
 
@@ -49,72 +53,78 @@ impl Paxos {
             Ordering::Less if accepted.is_some() => &rules::PROMISE_REPORTS,
             Ordering::Less => &rules::PROMISE,
         };
-        let reason = out.because(rule).with("ballot", ballot).had("promised", promised, &PROMISED);
+        let reason = out.because(rule).with("ballot", ballot).with_old_value("promised", promised, &PROMISED);
 
         if promise_order == Ordering::Equal {
-            reason.had("reported", format_proposal(accepted), &ACCEPTED);
+            reason.with_old_value("reported", format_proposal(accepted), &ACCEPTED);
         } else if promise_order == Ordering::Less
             && let Some((accepted_ballot, value)) = accepted
         {
-            reason.had("reported", *accepted_ballot, &ACCEPTED).with("value", value);
+            reason.with_old_value("reported", *accepted_ballot, &ACCEPTED).with("value", value);
         }
     }
 
     /// Explains why a promise has no effect.
     pub(crate) fn explain_ignored_promise(&self, ballot: Ballot, out: &mut Out) {
         let Some(proposer) = &self.proposer else {
-            out.because(&rules::NO_PROPOSER).with("ballot", ballot).looked_at(&PROPOSAL);
+            out.because(&rules::NO_PROPOSER).with("ballot", ballot).reading_old(&PROPOSAL);
             return;
         };
 
         if let Some(decided) = &self.decided {
-            out.because(&rules::PROMISE_DECIDED).with("ballot", ballot).had("decided", decided, &DECIDED);
+            out.because(&rules::PROMISE_DECIDED)
+                .with("ballot", ballot)
+                .with_old_value("decided", decided, &DECIDED);
         } else if proposer.ballot != ballot {
             let reason = out.because(&rules::STALE_PROMISE).with("ballot", ballot);
-            reason.had("present", proposer.ballot, &PROPOSAL);
+            reason.with_old_value("present", proposer.ballot, &PROPOSAL);
         } else if proposer.phase != Phase::Prepare {
-            out.because(&rules::LATE_PROMISE).with("ballot", ballot).had("value", &proposer.value, &PROPOSAL);
+            out.because(&rules::LATE_PROMISE).with("ballot", ballot).with_old_value(
+                "value",
+                &proposer.value,
+                &PROPOSAL,
+            );
         } else {
             let reason = out.because(&rules::SAME_PROMISE).with("ballot", ballot);
-            reason.has("promises", self.promises, PROMISES.nodes(self.promises));
+            reason.with_new_value("promises", self.promises, PROMISES.nodes(self.promises));
         }
     }
 
     /// A promise was counted, but there is no majority yet.
     pub(crate) fn explain_promises_missing(&self, ballot: Ballot, out: &mut Out) {
-        let reason = out.because(&rules::PROMISES_MISSING).looked_at(&PROPOSAL).with("ballot", ballot);
-        reason.has("promises", self.promises, PROMISES.nodes(self.promises));
-        explain_count(self.promises, out);
+        let reason = out.because(&rules::PROMISES_MISSING).reading_old(&PROPOSAL).with("ballot", ballot);
+        reason.with_new_value("promises", self.promises, PROMISES.nodes(self.promises));
+        explain_vote_count(self.promises, out);
     }
 
     /// A proposer gives up its ballot, because its retry timer has fired.
     pub(crate) fn explain_retry(&self, out: &mut Out) {
         if let Some(proposer) = &self.proposer {
-            out.because(&rules::RETRY).had("ballot", proposer.ballot, &PROPOSAL);
+            out.because(&rules::RETRY).with_old_value("ballot", proposer.ballot, &PROPOSAL);
         }
     }
 
     /// A proposer is about to pick a ballot. [`explain_ballot`] then adds it to the reason.
     pub(crate) fn explain_new_ballot(&self, out: &mut Out) {
-        out.because(&rules::NEW_BALLOT).looked_at(&ROUND).looked_at(&PROMISED).looks_at(&SEEN);
+        out.because(&rules::NEW_BALLOT).reading_old(&ROUND).reading_old(&PROMISED).reading_new(&SEEN);
     }
 
     /// An Accepted message that arrives after the decision.
     pub(crate) fn explain_late_accepted(&self, (ballot, value): Proposal, out: &mut Out) {
         if let Some(decided) = &self.decided {
             let reason = out.because(&rules::ACCEPTED_KNOWN).with("ballot", ballot);
-            reason.with("value", value).had("decided", decided, &DECIDED);
+            reason.with("value", value).with_old_value("decided", decided, &DECIDED);
         }
     }
 
     /// A proposer has enough promises, and picks its client's value or the one that was reported.
-    pub(crate) fn explain_choice(&self, ballot: Ballot, out: &mut Out) {
-        let wish = self.proposer.as_ref().map(|proposer| &proposer.wish);
-        let is_free = self.reported.is_none();
+    pub(crate) fn explain_value_choice(&self, ballot: Ballot, out: &mut Out) {
+        let client_value = self.proposer.as_ref().map(|proposer| &proposer.client_value);
+        let is_free = self.highest_reported.is_none();
         let reason = out.because(if is_free { &rules::FREE_CHOICE } else { &rules::ADOPT_HIGHEST });
-        reason.looked_at(&PROPOSAL).with("ballot", ballot).with("wish", wish);
-        reason.has("promises", self.promises, PROMISES.nodes(self.promises));
-        if let Some((reported, value)) = &self.reported {
+        reason.reading_old(&PROPOSAL).with("ballot", ballot).with("wish", client_value);
+        reason.with_new_value("promises", self.promises, PROMISES.nodes(self.promises));
+        if let Some((reported, value)) = &self.highest_reported {
             reason.with("reported", *reported).with("value", value);
         }
     }
@@ -134,7 +144,7 @@ impl Paxos {
         };
 
         let reason = out.because(rule);
-        reason.with("ballot", *ballot).with("value", value).had("promised", promised, &PROMISED);
+        reason.with("ballot", *ballot).with("value", value).with_old_value("promised", promised, &PROMISED);
     }
 
     /// A refusal only tells how high the next ballot must be. The retry timer starts it.
@@ -152,8 +162,8 @@ impl Paxos {
         };
 
         let reason = out.because(rule);
-        reason.looked_at(&PROPOSAL).with("ballot", ballot).with("promised", promised);
-        reason.has("seen", self.seen_round, &SEEN);
+        reason.reading_old(&PROPOSAL).with("ballot", ballot).with("promised", promised);
+        reason.with_new_value("seen", self.seen_round, &SEEN);
     }
 
     /// A learner has counted an acceptance, and now knows of these `voters` for the proposal.
@@ -174,7 +184,7 @@ impl Paxos {
         };
 
         let reason = out.because(rule).with("ballot", *ballot).with("value", value);
-        reason.had("voters", voters, HEARD.nodes_in(earlier_voters, ballot.key()));
+        reason.with_old_value("voters", voters, ACCEPTANCES.nodes_in_epoch(earlier_voters, ballot.to_key()));
         reason.with("count", voters.len()).with("quorum", quorum);
     }
 
@@ -187,7 +197,7 @@ impl Paxos {
         });
         reason.with("value", value);
         if let Some(decided) = &self.decided {
-            reason.had("decided", decided, &DECIDED);
+            reason.with_old_value("decided", decided, &DECIDED);
         }
     }
 }
@@ -200,12 +210,12 @@ pub(crate) fn explain_ballot<P: Protocol>(
     seen_round: u64,
     out: &mut Effects<P>,
 ) {
-    let reason = out.reason().with("ballot", ballot).with("used", used_round);
+    let reason = out.last_reason().with("ballot", ballot).with("used", used_round);
     reason.with("promised", promised.map_or(0, |ballot| ballot.round)).with("seen", seen_round);
 }
 
 /// Adds the number of voters and the size of a quorum to the last reason.
-pub(crate) fn explain_count<P: Protocol>(voters: NodeSet, out: &mut Effects<P>) {
+pub(crate) fn explain_vote_count<P: Protocol>(voters: NodeSet, out: &mut Effects<P>) {
     let quorum = out.world.config.quorum();
-    out.reason().with("count", voters.len()).with("quorum", quorum);
+    out.last_reason().with("count", voters.len()).with("quorum", quorum);
 }

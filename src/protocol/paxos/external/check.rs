@@ -65,7 +65,7 @@ impl StepCheck<'_> {
             }
             Some(Message::Prepare(_) | Message::Propose(..)) if before.decided.is_some() => {
                 let informed = self.receivers(|message| matches!(message, Message::Decide(..)));
-                out.from.is_some_and(|from| informed.contains(from)) && actual.disk == before.disk
+                out.sender.is_some_and(|from| informed.contains(from)) && actual.disk == before.disk
             }
             _ => false,
         }
@@ -104,18 +104,18 @@ impl StepCheck<'_> {
     fn start_ballot_of(&self, program: &Proposer, built_in: Proposer, expected: &mut Paxos, out: &mut Out) {
         // The program may switch to the value of a new client.
         let client_value = match self.request {
-            Some(requested) if *requested == program.wish => requested.clone(),
-            _ => built_in.wish,
+            Some(requested) if *requested == program.client_value => requested.clone(),
+            _ => built_in.client_value,
         };
 
         // A busy built-in node has turned that client away, so its reasons are replaced with those of an idle one.
         if self.request.is_some() && self.before.proposer.is_some() {
-            out.all.clear();
+            out.list.clear();
             let mut idle_node = Paxos { proposer: None, ..self.before.clone() };
             idle_node.step(Input::Request(client_value.clone(), 0), out);
         }
 
-        out.all.retain(|effect| !matches!(effect, Effect::Send { .. }));
+        out.list.retain(|effect| !matches!(effect, Effect::Send { .. }));
         expected.disk.highest_round = program.ballot.round;
         expected.send_prepare(program.ballot, client_value, out);
     }
@@ -127,7 +127,7 @@ impl StepCheck<'_> {
             // The paper promises only higher ballots, so a repeated Prepare needs no reply.
             Message::Promise(ballot, _) => self.before.disk.promised != Some(*ballot),
             // The acceptors that have promised may be the only ones that are up.
-            Message::Propose(..) if self.before.promises.contains(to) || out.from == Some(to) => true,
+            Message::Propose(..) if self.before.promises.contains(to) || out.sender == Some(to) => true,
             // Otherwise a request may go to any majority.
             Message::Prepare(_) | Message::Propose(..) => {
                 self.receivers(|sent| sent == message).len() < out.world.config.quorum()

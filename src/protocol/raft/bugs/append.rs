@@ -21,7 +21,7 @@ const MAX_LOG_LENGTH: u64 = 1_000;
 impl Raft {
     /// Steps 2 to 4 of AppendEntries. Returns whether the follower reports success.
     pub(super) fn buggy_append(&mut self, request: &AppendEntries, out: &mut Out) -> bool {
-        if out.world.breaks(&rules::ARTICLE_APPEND) {
+        if out.world.has_bug(&rules::ARTICLE_APPEND) {
             return self.duplicate_own_entries(request, out);
         }
         if request.prev_log_index() >= self.disk.snapshot_index() {
@@ -59,17 +59,17 @@ impl Raft {
 
         if breaks_in_current_format(&rules::REPLACE_ALL, &world)
             && has_tail
-            && request.entries.conflict(&self.disk.log).is_none()
+            && request.entries.first_conflict(&self.disk.log).is_none()
         {
             return self.delete_tail(request, out);
         }
-        if world.breaks(&rules::TRUNCATE_ON_HEARTBEAT)
+        if world.has_bug(&rules::TRUNCATE_ON_HEARTBEAT)
             && is_heartbeat
             && request.prev_log_index() < self.last_index()
         {
             return self.truncate_on_heartbeat(request, out);
         }
-        if world.breaks(&rules::KEEP_TAIL) && !is_heartbeat && has_tail {
+        if world.has_bug(&rules::KEEP_TAIL) && !is_heartbeat && has_tail {
             return self.keep_tail(request, out);
         }
 
@@ -104,19 +104,19 @@ impl Raft {
 
         self.disk.log.truncate(last_new);
         self.finish_append(&rules::DELETE_CONFLICT, &rules::REPLACE_ALL, request, old_last, out);
-        self.explain_deleted(last_new + 1, out);
+        self.explain_deleted_committed(last_new + 1, out);
     }
 
     /// `truncate-on-heartbeat`: an empty request deletes all entries after prevLogIndex.
     fn truncate_on_heartbeat(&mut self, request: &AppendEntries, out: &mut Out) {
         let prev = request.prev_log_index();
-        let reason = out.because(&rules::NOTHING_NEW).broken(&rules::TRUNCATE_ON_HEARTBEAT);
-        reason.has("prev", prev, LOG.index(prev)).with("prev_term", request.prev_log_term);
+        let reason = out.because(&rules::NOTHING_NEW).violated_by(&rules::TRUNCATE_ON_HEARTBEAT);
+        reason.with_new_value("prev", prev, LOG.index(prev)).with("prev_term", request.prev_log_term);
         reason.with("range", Datum::range(prev + 1, self.last_index()));
 
         self.disk.log.truncate(prev);
         out.persist(&self.disk);
-        self.explain_deleted(prev + 1, out);
+        self.explain_deleted_committed(prev + 1, out);
     }
 
     /// `keep-tail`: overwrites the entries that conflict, but keeps the tail.
@@ -133,7 +133,7 @@ impl Raft {
         let had_conflict = self.disk.log.digest_at(last_new) != old_digest;
         if had_conflict {
             let kept = Datum::range(last_new + 1, old_last);
-            out.because(&rules::DELETE_CONFLICT).with("range", kept).broken(&rules::KEEP_TAIL);
+            out.because(&rules::DELETE_CONFLICT).with("range", kept).violated_by(&rules::KEEP_TAIL);
             self.push_all(&tail);
             out.persist(&self.disk);
         }
@@ -147,21 +147,21 @@ impl Raft {
         let count = last.saturating_sub(commit);
 
         let reason = out.because(&rules::APPEND_ENTRIES).with("commit", commit).with("count", count);
-        reason.has("last", last, LOG.index(last)).with("sent", request.entries.clone());
+        reason.with_new_value("last", last, LOG.index(last)).with("sent", request.entries.clone());
         reason.with("now", last + count);
 
         // The bug has a text of its own for each case in which it appends nothing.
         if commit > last {
-            reason.broken_with_text(&rules::ARTICLE_APPEND, "refuses");
+            reason.violated_by_with_text(&rules::ARTICLE_APPEND, "refuses");
             return false;
         }
 
         if last + count > MAX_LOG_LENGTH {
-            reason.broken_with_text(&rules::ARTICLE_APPEND, "full");
+            reason.violated_by_with_text(&rules::ARTICLE_APPEND, "full");
         } else if count == 0 {
-            reason.broken_with_text(&rules::ARTICLE_APPEND, "nothing");
+            reason.violated_by_with_text(&rules::ARTICLE_APPEND, "nothing");
         } else {
-            reason.broken(&rules::ARTICLE_APPEND);
+            reason.violated_by(&rules::ARTICLE_APPEND);
             let uncommitted = self.disk.log.slice(commit, last);
             self.push_all(&uncommitted);
             out.persist(&self.disk);
@@ -185,9 +185,9 @@ impl Raft {
         old_last: u64,
         out: &mut Out,
     ) {
-        let reason = out.because(rule).has("last", old_last, LOG.end(old_last));
+        let reason = out.because(rule).with_new_value("last", old_last, LOG.last_and_next_item(old_last));
         reason.with("prev", request.prev_log_index()).with("sent", request.entries.clone());
-        reason.with("now", self.last_index()).with("rule", rule.name).broken(bug);
+        reason.with("now", self.last_index()).with("rule", rule.name).violated_by(bug);
         out.persist(&self.disk);
     }
 }
@@ -195,5 +195,5 @@ impl Raft {
 /// Whether a bug is enabled in a run of format 4 or later. In older runs, the bugs that are tested this way behave as in
 /// [`old_formats`](super::old_formats).
 fn breaks_in_current_format(bug: &InjectedBug, world: &World) -> bool {
-    world.breaks(bug) && world.config.format >= RunFormat::V4
+    world.has_bug(bug) && world.config.format >= RunFormat::V4
 }

@@ -33,7 +33,7 @@ impl Raft {
 
         if commit > self.commit_index {
             self.raise_follower_commit(commit, request, out);
-        } else if commit < self.commit_index && world.breaks(&rules::FOLLOWER_COMMIT_BACKWARDS) {
+        } else if commit < self.commit_index && world.has_bug(&rules::FOLLOWER_COMMIT_BACKWARDS) {
             self.lower_follower_commit(commit, request, out);
         }
     }
@@ -44,10 +44,10 @@ impl Raft {
         let last_new = request.entries.last_index();
 
         let mut commit = request.leader_commit;
-        if world.breaks(&rules::COMMIT_ALL_SENT) {
+        if world.has_bug(&rules::COMMIT_ALL_SENT) {
             commit = commit.max(last_new);
         }
-        if !world.breaks(&rules::FOLLOWER_COMMIT_UNBOUNDED) {
+        if !world.has_bug(&rules::FOLLOWER_COMMIT_UNBOUNDED) {
             commit = commit.min(last_new);
         }
 
@@ -58,38 +58,38 @@ impl Raft {
     /// Commits up to a higher index, and names the bug that let it exceed a limit. With `commit-never`, the follower
     /// only says that it does not commit.
     fn raise_follower_commit(&mut self, commit: u64, request: &AppendEntries, out: &mut Out) {
-        let never_commits = out.world.breaks(&rules::COMMIT_NEVER)
-            && !FOLLOWER_COMMIT_BUGS.iter().any(|bug| out.world.breaks(bug));
+        let never_commits = out.world.has_bug(&rules::COMMIT_NEVER)
+            && !FOLLOWER_COMMIT_BUGS.iter().any(|bug| out.world.has_bug(bug));
 
         let reason = self.explain_follow_commit(request, out).with("commit", commit);
         if never_commits {
-            reason.broken_with_text(&rules::COMMIT_NEVER, "follows");
+            reason.violated_by_with_text(&rules::COMMIT_NEVER, "follows");
             return;
         }
 
         let last_new = request.entries.last_index();
         if commit > last_new {
             reason.with("range", Datum::range(last_new + 1, commit));
-            reason.broken(&rules::FOLLOWER_COMMIT_UNBOUNDED);
+            reason.violated_by(&rules::FOLLOWER_COMMIT_UNBOUNDED);
         } else if commit > request.leader_commit {
-            reason.broken(&rules::COMMIT_ALL_SENT);
+            reason.violated_by(&rules::COMMIT_ALL_SENT);
         }
-        self.apply(commit, out);
+        self.buggy_commit_and_apply(commit, out);
     }
 
     /// `follower-commit-backwards`: the follower adopts a commit index that is lower than its own.
     fn lower_follower_commit(&mut self, commit: u64, request: &AppendEntries, out: &mut Out) {
-        let reason = self.explain_follow_commit(request, out).broken(&rules::FOLLOWER_COMMIT_BACKWARDS);
-        reason.had("commit", self.commit_index, &COMMIT).with("lower", commit);
+        let reason = self.explain_follow_commit(request, out).violated_by(&rules::FOLLOWER_COMMIT_BACKWARDS);
+        reason.with_old_value("commit", self.commit_index, &COMMIT).with("lower", commit);
         self.commit_index = commit;
     }
 
     /// Replaces [`Raft::update_leader_commit`].
     pub(crate) fn buggy_update_leader_commit(&mut self, out: &mut Out) {
         let world = out.world;
-        if world.breaks(&rules::COMMIT_AT_ONCE) {
+        if world.has_bug(&rules::COMMIT_AT_ONCE) {
             self.commit_at_once(out);
-        } else if world.breaks(&rules::COMMIT_OWN_LENGTH) {
+        } else if world.has_bug(&rules::COMMIT_OWN_LENGTH) {
             self.commit_own_length(out);
         } else if self.miscounts_replicas(&world) {
             self.commit_by_miscount(out);
@@ -103,8 +103,8 @@ impl Raft {
         let (index, holders) = self.highest_on_majority(&self.match_index, &out.world);
         let (may_commit, rule) = self.may_commit(index);
         self.explain_commit(rule, index, holders, out);
-        if may_commit && !out.breaks(&rules::COMMIT_NEVER) {
-            self.apply(index, out);
+        if may_commit && !out.has_bug(&rules::COMMIT_NEVER) {
+            self.buggy_commit_and_apply(index, out);
         }
     }
 
@@ -125,11 +125,11 @@ impl Raft {
 
         self.explain_commit(&rules::COMMIT_BY_MAJORITY, index, holders, out);
         if index == correct_index {
-            out.reason().broken_with_text(&rules::COMMIT_AT_ONCE, "old-term");
+            out.last_reason().violated_by_with_text(&rules::COMMIT_AT_ONCE, "old-term");
         } else {
-            out.reason().broken(&rules::COMMIT_AT_ONCE);
+            out.last_reason().violated_by(&rules::COMMIT_AT_ONCE);
         }
-        self.apply(index, out);
+        self.buggy_commit_and_apply(index, out);
     }
 
     /// `commit-own-length`: the leader commits its whole log once that has more entries than half the number of nodes.
@@ -137,28 +137,32 @@ impl Raft {
         let last = self.last_index();
         let nodes = u64::from(out.world.config.nodes);
 
-        let reason = out.because(&rules::COMMIT_BY_MAJORITY).looks_at(&ROLE).with("nodes", nodes);
-        reason.has("last", last, LOG.index(last)).had("commit", self.commit_index, &COMMIT);
+        let reason = out.because(&rules::COMMIT_BY_MAJORITY).reading_new(&ROLE).with("nodes", nodes);
+        reason.with_new_value("last", last, LOG.index(last)).with_old_value(
+            "commit",
+            self.commit_index,
+            &COMMIT,
+        );
 
         if last > self.commit_index && 2 * last > nodes {
-            reason.broken(&rules::COMMIT_OWN_LENGTH);
-            self.apply(last, out);
+            reason.violated_by(&rules::COMMIT_OWN_LENGTH);
+            self.buggy_commit_and_apply(last, out);
         } else {
-            reason.broken_with_text(&rules::COMMIT_OWN_LENGTH, "waits");
+            reason.violated_by_with_text(&rules::COMMIT_OWN_LENGTH, "waits");
         }
     }
 
     /// [`Raft::commit_and_apply`], followed by `clear-log` if that bug is enabled.
-    pub(crate) fn apply(&mut self, commit: u64, out: &mut Out) {
+    pub(crate) fn buggy_commit_and_apply(&mut self, commit: u64, out: &mut Out) {
         self.commit_and_apply(commit, out);
-        if out.world.breaks(&rules::CLEAR_LOG) {
+        if out.world.has_bug(&rules::CLEAR_LOG) {
             self.clear_log(out);
         }
     }
 
     /// `clear-log`: deletes the whole log without remembering its last index, so that it begins again at 1.
     fn clear_log(&mut self, out: &mut Out) {
-        let reason = out.because(&rules::COMMIT_BY_MAJORITY).broken(&rules::CLEAR_LOG);
+        let reason = out.because(&rules::COMMIT_BY_MAJORITY).violated_by(&rules::CLEAR_LOG);
         reason.with("commit", self.commit_index).with("range", Datum::range(1, self.last_index()));
 
         self.disk.log = Log::default();

@@ -20,13 +20,13 @@ impl Raft {
         if self.gives_up_at_any_reply(&world) {
             return self.give_up(out);
         }
-        if world.breaks(&rules::LEAD_AT_ONCE) && self.would_lead_unelected(from, term, granted, &world) {
+        if world.has_bug(&rules::LEAD_AT_ONCE) && self.would_lead_unelected(from, term, granted, &world) {
             return self.lead_at_once(out);
         }
 
         if self.is_stale(term, out) {
             // `late-vote`: a candidate counts a vote from an earlier term.
-            let counts_anyway = granted && self.role == Role::Candidate && out.breaks(&rules::LATE_VOTE);
+            let counts_anyway = granted && self.role == Role::Candidate && out.has_bug(&rules::LATE_VOTE);
             if !counts_anyway {
                 return;
             }
@@ -36,13 +36,13 @@ impl Raft {
 
     /// Whether `give-up` is enabled and this server has a role to give up.
     pub(super) fn gives_up_at_any_reply(&self, world: &World) -> bool {
-        world.breaks(&rules::GIVE_UP) && self.role != Role::Follower
+        world.has_bug(&rules::GIVE_UP) && self.role != Role::Follower
     }
 
     /// `give-up`: a candidate or leader steps down at a reply, whatever it says.
     pub(super) fn give_up(&mut self, out: &mut Out) {
-        let reason = out.because(&rules::STEP_DOWN).with("term", self.term()).looked_at(&ROLE);
-        reason.broken(&rules::GIVE_UP);
+        let reason = out.because(&rules::STEP_DOWN).with("term", self.term()).reading_old(&ROLE);
+        reason.violated_by(&rules::GIVE_UP);
 
         self.become_follower(out);
         self.leader = None;
@@ -67,7 +67,7 @@ impl Raft {
     /// `lead-at-once`: the first reply in its term makes a candidate leader, even a denial.
     fn lead_at_once(&mut self, out: &mut Out) {
         let reason = out.because(&rules::VOTES_MISSING).with("term", self.term());
-        reason.has("votes", self.votes_granted, &VOTES).broken(&rules::LEAD_AT_ONCE);
+        reason.with_new_value("votes", self.votes_granted, &VOTES).violated_by(&rules::LEAD_AT_ONCE);
 
         // Stepping down first discards the state of the candidate.
         self.become_follower(out);
@@ -76,18 +76,18 @@ impl Raft {
 
     /// `majority-of-live`: the size of a majority of the voters that are up, or `None` without the bug.
     pub(crate) fn buggy_quorum(voters: NodeSet, world: &World) -> Option<usize> {
-        if !world.breaks(&rules::MAJORITY_OF_LIVE) {
+        if !world.has_bug(&rules::MAJORITY_OF_LIVE) {
             return None;
         }
-        Some(voters.among(world.live).majority())
+        Some(voters.intersection(world.live).majority_size())
     }
 
     /// `random-leader`: at an election timeout, a server appoints the leader of the next term without a vote.
-    pub(crate) fn appoint(&mut self, appointed: NodeId, out: &mut Out) {
+    pub(crate) fn appoint_leader(&mut self, appointed: NodeId, out: &mut Out) {
         let term = self.term() + 1;
         out.arm(&ELECTION);
-        let reason = out.because(&rules::ELECTION_TIMEOUT).broken(&rules::RANDOM_LEADER);
-        reason.with("named", appointed).with("term", term).looked_at(&TERM);
+        let reason = out.because(&rules::ELECTION_TIMEOUT).violated_by(&rules::RANDOM_LEADER);
+        reason.with("named", appointed).with("term", term).reading_old(&TERM);
 
         if appointed != self.id {
             return out.send(appointed, Message::Appoint(term));
@@ -101,7 +101,7 @@ impl Raft {
 
     /// Another server appoints this one as leader. Without `random-leader`, Raft has no such message.
     pub(crate) fn handle_appoint(&mut self, from: NodeId, out: &mut Out) {
-        if out.world.breaks(&rules::RANDOM_LEADER) {
+        if out.world.has_bug(&rules::RANDOM_LEADER) {
             self.lead_as_appointed(from, out);
         } else {
             out.because(&rules::TWO_RPCS).with("kind", "appoint");
@@ -110,11 +110,12 @@ impl Raft {
 
     /// Becomes the leader of the current term, whatever role this server had.
     fn lead_as_appointed(&mut self, appointer: NodeId, out: &mut Out) {
-        let reason = out.because(&rules::ELECTION_TIMEOUT).broken_with_text(&rules::RANDOM_LEADER, "named");
+        let reason =
+            out.because(&rules::ELECTION_TIMEOUT).violated_by_with_text(&rules::RANDOM_LEADER, "named");
         reason.with("from", appointer).with("term", self.term());
 
         self.become_follower(out);
-        self.leave_leader(&out.world);
+        self.end_contact_for_election(&out.world);
         self.become_leader(out);
     }
 }

@@ -27,7 +27,7 @@ impl LengthReports {
             LengthReports { bug: &rules::LENGTH_CONFIRM_1, min_length: 1 },
             LengthReports { bug: &rules::LENGTH_CONFIRM_3, min_length: 3 },
         ];
-        variants.into_iter().find(|variant| world.breaks(variant.bug))
+        variants.into_iter().find(|variant| world.has_bug(variant.bug))
     }
 }
 
@@ -40,9 +40,12 @@ impl Raft {
             return;
         }
 
-        let reason = out.because(&rules::COMMIT_BY_MAJORITY).broken_with_text(bug, "tells");
-        reason.with("leader", leader).has("length", length, LOG.index(length)).with("least", min_length);
-        out.send(leader, Message::Length(self.term(), length));
+        let reason = out.because(&rules::COMMIT_BY_MAJORITY).violated_by_with_text(bug, "tells");
+        reason
+            .with("leader", leader)
+            .with_new_value("length", length, LOG.index(length))
+            .with("least", min_length);
+        out.send(leader, Message::LogLength(self.term(), length));
     }
 
     /// A leader records the length that a follower reports, and commits what it can.
@@ -56,7 +59,7 @@ impl Raft {
             return;
         }
         if self.role != Role::Leader {
-            return self.explain_role(&rules::NOT_LEADING, out);
+            return self.explain_reply_for_old_role(&rules::NOT_LEADING, out);
         }
 
         self.bugs.log_lengths.set(from, length);

@@ -24,12 +24,14 @@ impl Raft {
     pub(super) fn miscounts_replicas(&self, world: &World) -> bool {
         let members = &self.extensions.members;
         let has_wrong_majority = if members.joint.is_some() {
-            world.breaks(&rules::MAJORITY_OF_LIVE)
+            world.has_bug(&rules::MAJORITY_OF_LIVE)
         } else {
             self.counted_servers(world) != members.voters || self.quorum(world) != members.quorum()
         };
 
-        has_wrong_majority || LengthReports::enabled(world).is_some() || world.breaks(&rules::COMMIT_OLD_TERM)
+        has_wrong_majority
+            || LengthReports::enabled(world).is_some()
+            || world.has_bug(&rules::COMMIT_OLD_TERM)
     }
 
     /// Commits by the changed rule, and names the bug that made a difference.
@@ -41,8 +43,8 @@ impl Raft {
         let is_of_earlier_term = index > self.commit_index && !may_commit;
         if is_of_earlier_term {
             self.explain_commit(rule, index, holders, out);
-            if out.breaks(&rules::COMMIT_OLD_TERM) {
-                self.apply(index, out);
+            if out.has_bug(&rules::COMMIT_OLD_TERM) {
+                self.buggy_commit_and_apply(index, out);
             }
             return;
         }
@@ -59,7 +61,7 @@ impl Raft {
         }
 
         if may_commit {
-            self.apply(index, out);
+            self.buggy_commit_and_apply(index, out);
         }
     }
 
@@ -78,7 +80,7 @@ impl Raft {
     /// The servers whose copies of an entry count: the voters and, with `count-learners`, the learners.
     fn counted_servers(&self, world: &World) -> NodeSet {
         let members = &self.extensions.members;
-        if world.breaks(&rules::COUNT_LEARNERS) {
+        if world.has_bug(&rules::COUNT_LEARNERS) {
             members.voters.iter().chain(members.learners.iter()).collect()
         } else {
             members.voters
@@ -87,21 +89,26 @@ impl Raft {
 
     /// Adds to the last reason that the leader has counted log lengths. `text` names the catalog entry of the bug.
     fn blame_log_lengths(&self, reports: LengthReports, text: &'static str, out: &mut Out) {
-        let reason = out.reason().with("lengths", self.bugs.log_lengths).with("least", reports.min_length);
-        reason.broken_with_text(reports.bug, text);
+        let reason =
+            out.last_reason().with("lengths", self.bugs.log_lengths).with("least", reports.min_length);
+        reason.violated_by_with_text(reports.bug, text);
     }
 
     /// If the holders of a committed entry are no real majority, adds the bug behind that to the last reason.
     fn blame_missing_majority(&self, holders: NodeSet, out: &mut Out) {
         let members = &self.extensions.members;
-        let voting_holders = holders.among(members.voters).len();
+        let voting_holders = holders.intersection(members.voters).len();
         let includes_learners = voting_holders < holders.len();
 
         if includes_learners && voting_holders < members.quorum() {
-            out.reason().with("learners", holders.among(members.learners)).broken(&rules::COUNT_LEARNERS);
+            out.last_reason()
+                .with("learners", holders.intersection(members.learners))
+                .violated_by(&rules::COUNT_LEARNERS);
         } else if !members.is_quorum(holders) {
             let quorum = self.quorum(&out.world);
-            out.reason().with("quorum", quorum).broken_with_text(&rules::MAJORITY_OF_LIVE, "commits");
+            out.last_reason()
+                .with("quorum", quorum)
+                .violated_by_with_text(&rules::MAJORITY_OF_LIVE, "commits");
         }
     }
 }

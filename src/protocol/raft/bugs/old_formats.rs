@@ -19,7 +19,7 @@ impl Raft {
     /// What one of the three bugs makes of a request. Returns `None` if none of them applies, or if the log and the reply
     /// would be correct anyway.
     pub(super) fn wrong_log_in_old_format(&self, request: &AppendEntries, world: &World) -> Option<WrongLog> {
-        if world.config.format >= RunFormat::V4 || world.breaks(&rules::REFUSE_ALL) {
+        if world.config.format >= RunFormat::V4 || world.has_bug(&rules::REFUSE_ALL) {
             return None;
         }
         let is_rival_leader = self.role == Role::Leader && request.term == self.term();
@@ -28,7 +28,7 @@ impl Raft {
         }
 
         let bugs = [&rules::CONFIRM_UNWRITTEN, &rules::APPEND_AT_END, &rules::REPLACE_ALL];
-        let bug = bugs.into_iter().find(|bug| world.breaks(bug))?;
+        let bug = bugs.into_iter().find(|bug| world.has_bug(bug))?;
         let log = self.log_after_bug(bug, request);
         if self.is_correct_result(&log, request) {
             return None;
@@ -76,7 +76,7 @@ impl Raft {
         }
 
         let mut correct = self.disk.log.clone();
-        if let Some(index) = request.entries.conflict(&correct) {
+        if let Some(index) = request.entries.first_conflict(&correct) {
             correct.truncate(index - 1);
         }
         request.entries.append_to(&mut correct);

@@ -13,13 +13,13 @@ use crate::protocol::raft::{Disk, Out, rules};
 /// Applies the enabled bugs to the disk of a server that has crashed.
 pub(crate) fn lose_state(disk: &mut Disk, out: &mut Out) {
     let world = out.world;
-    if world.breaks(&rules::FORGET_VOTE) {
+    if world.has_bug(&rules::FORGET_VOTE) {
         forget_vote(disk, out);
     }
-    if world.breaks(&rules::FORGET_SUFFIX) {
+    if world.has_bug(&rules::FORGET_SUFFIX) {
         forget_last_entry(disk, out);
     }
-    if world.breaks(&rules::FORGET_TERM) {
+    if world.has_bug(&rules::FORGET_TERM) {
         forget_term(disk, out);
     }
 }
@@ -27,8 +27,8 @@ pub(crate) fn lose_state(disk: &mut Disk, out: &mut Out) {
 /// `forget-vote`: votedFor is lost.
 fn forget_vote(disk: &mut Disk, out: &mut Out) {
     let Some(vote) = disk.voted_for.take() else { return };
-    let reason = out.because(&rules::RESTART).broken(&rules::FORGET_VOTE);
-    reason.with("term", disk.current_term).had("vote", vote, &VOTE);
+    let reason = out.because(&rules::RESTART).violated_by(&rules::FORGET_VOTE);
+    reason.with("term", disk.current_term).with_old_value("vote", vote, &VOTE);
 }
 
 /// `forget-suffix`: the last entry is lost, unless the snapshot covers it.
@@ -40,8 +40,9 @@ fn forget_last_entry(disk: &mut Disk, out: &mut Out) {
     }
 
     let entry = disk.log.entry(last).map(ToString::to_string);
-    let reason = out.because(&rules::RESTART).broken(&rules::FORGET_SUFFIX).with("term", disk.current_term);
-    reason.with("index", last).had("entry", entry, LOG.index(last));
+    let reason =
+        out.because(&rules::RESTART).violated_by(&rules::FORGET_SUFFIX).with("term", disk.current_term);
+    reason.with("index", last).with_old_value("entry", entry, LOG.index(last));
 
     disk.log.truncate(last - 1);
     disk.lost_last_entry = true;
@@ -53,8 +54,8 @@ fn forget_term(disk: &mut Disk, out: &mut Out) {
         return;
     }
 
-    let reason = out.because(&rules::RESTART).broken(&rules::FORGET_TERM);
-    reason.had("term", disk.current_term, &TERM).had("vote", disk.voted_for, &VOTE);
+    let reason = out.because(&rules::RESTART).violated_by(&rules::FORGET_TERM);
+    reason.with_old_value("term", disk.current_term, &TERM).with_old_value("vote", disk.voted_for, &VOTE);
 
     disk.current_term = 0;
     disk.voted_for = None;

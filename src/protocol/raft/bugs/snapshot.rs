@@ -23,15 +23,15 @@ impl Raft {
         let index = snapshot_log.last_index();
         let last = self.last_index();
         let should_keep = index < last && self.disk.log.term_at(index) == Some(snapshot_log.last_term());
-        if !should_keep || !out.world.breaks(&rules::SNAPSHOT_DISCARDS_LOG) {
+        if !should_keep || !out.world.has_bug(&rules::SNAPSHOT_DISCARDS_LOG) {
             return self.handle_install_snapshot(from, request, out);
         }
         if !self.accept_leader(from, out) {
             return;
         }
 
-        let reason = out.because(&rules::SNAPSHOT_FITS).broken(&rules::SNAPSHOT_DISCARDS_LOG);
-        reason.with("index", index).had("range", Datum::range(index + 1, last), LOG.index(last));
+        let reason = out.because(&rules::SNAPSHOT_FITS).violated_by(&rules::SNAPSHOT_DISCARDS_LOG);
+        reason.with("index", index).with_old_value("range", Datum::range(index + 1, last), LOG.index(last));
 
         self.disk.log = snapshot_log.clone();
         self.disk.snapshot = Some(request.snapshot.clone());

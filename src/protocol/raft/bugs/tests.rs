@@ -47,8 +47,13 @@ struct Cluster {
 
 impl Cluster {
     fn new(config: Config) -> Cluster {
-        let world =
-            World { config, broken: BugSet::default(), live: NodeSet::full(NODES), now: 0, begun: false };
+        let world = World {
+            config,
+            injected_bugs: BugSet::default(),
+            live: NodeSet::full(NODES),
+            now: 0,
+            has_run_begun: false,
+        };
         let nodes =
             NodeId::all(NODES).map(|id| Raft::boot(id, Disk::default(), &mut Effects::new(id, None, world)));
         Cluster { world, nodes: nodes.collect(), network: Vec::new() }
@@ -61,7 +66,7 @@ impl Cluster {
             Action::Request => self.step(id, Input::Request(format!("x={number}").into(), number)),
             Action::Compact => {
                 let mut out = Effects::new(id, None, self.world);
-                self.nodes[id.index()].order(AdminCommand::Compact, &mut out).unwrap();
+                self.nodes[id.index()].handle_admin(AdminCommand::Compact, &mut out).unwrap();
             }
             // The remaining actions need a message.
             _ if self.network.is_empty() => self.fire_timer(id),
@@ -97,20 +102,20 @@ impl Cluster {
     /// Runs one input through both sets of handlers, compares the results, and sends the messages.
     fn step(&mut self, id: NodeId, input: Input<Raft>) {
         // This bug selects the other handlers, but acts only in a crash.
-        let mut broken = BugSet::default();
-        broken.set(&rules::FORGET_VOTE, true);
+        let mut injected_bugs = BugSet::default();
+        injected_bugs.set(&rules::FORGET_VOTE, true);
 
         let node = &mut self.nodes[id.index()];
         let mut buggy_node = node.clone();
         let mut expected = Effects::new(id, None, self.world);
-        let mut actual = Effects::new(id, None, World { broken, ..self.world });
+        let mut actual = Effects::new(id, None, World { injected_bugs, ..self.world });
         node.step(input.clone(), &mut expected);
         buggy_node.step(input, &mut actual);
 
         assert_eq!(*node, buggy_node);
-        assert_eq!(format!("{:?}", expected.all), format!("{:?}", actual.all));
+        assert_eq!(format!("{:?}", expected.list), format!("{:?}", actual.list));
 
-        for effect in expected.all {
+        for effect in expected.list {
             if let Effect::Send { to, message } = effect {
                 self.network.push(InFlight { from: id, to, message });
             }

@@ -1,23 +1,23 @@
 //! What one server can grant another: a pre-vote, a vote, or an acknowledgment of its entries.
 //!
 //! In all three cases, one server, the *asker*, sends a request to the *voters* and waits for a majority. A
-//! [`GrantRequest`] describes how to read that from the state and the messages. The vote meter ([`poll`]) and `why-not`
+//! [`GrantRequest`] describes how to read that from the state and the messages. The vote meter ([`vote_collection`]) and `why-not`
 //! both use these descriptions.
 //!
-//! A [`Grant`] names the type of the request (`asks`), the type of the reply (`grants`), and the reply's field that
-//! says yes or no (`flag`). A [`Poll`] has an answer for each voter: it has agreed or refused, or the request or the
+//! A [`GrantKind`] names the type of the request (`asks`), the type of the reply (`grants`), and the reply's field that
+//! says yes or no (`flag`). A [`VoteCollection`] has an answer for each voter: it has agreed or refused, or the request or the
 //! reply is in flight.
 
-use crate::model::why_not::MessageTest;
+use crate::model::why_not::MessagePredicate;
 use crate::model::{
-    AnyEnvelope, AnyInFlight, Datum, Facts, Grant, NodeFacts, NodeId, Poll, PollAnswer, UiText,
+    AnyEnvelope, AnyInFlight, Datum, Facts, GrantKind, NodeFacts, NodeId, UiText, VoteCollection, VoteStatus,
 };
 use crate::protocol::raft::message::{APPEND, APPEND_REPLY, PREVOTE, PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use crate::protocol::raft::{Raft, Role};
 
 /// A request that one server sends to all others, with the functions that tell how far it has come.
 pub(crate) struct GrantRequest {
-    pub(super) grant: Grant,
+    pub(super) grant: GrantKind,
     /// The catalog key of the poll's title.
     question: &'static str,
     /// The term or the log index that a server is asking about, or `None` if it is not asking.
@@ -33,8 +33,13 @@ pub(crate) struct GrantRequest {
 }
 
 /// A pre-candidate asks whether it would win the next term.
-pub(crate) static WOULD_VOTE: GrantRequest = GrantRequest {
-    grant: Grant { word: "prevote", asks: &PREVOTE, grants: &PREVOTE_REPLY, flag: "vote_granted" },
+pub(crate) static PREVOTES: GrantRequest = GrantRequest {
+    grant: GrantKind {
+        question: "prevote",
+        request_kind: &PREVOTE,
+        reply_kind: &PREVOTE_REPLY,
+        granted_field: "vote_granted",
+    },
     question: "meter.prevotes",
     subject: |asker| if asker.is_prevoting() { Some(asker.term() + 1) } else { None },
     is_granted_by: |asker, voter| asker.extensions.prevotes.contains(voter),
@@ -45,7 +50,12 @@ pub(crate) static WOULD_VOTE: GrantRequest = GrantRequest {
 
 /// A candidate asks for votes in its term.
 pub(crate) static VOTES: GrantRequest = GrantRequest {
-    grant: Grant { word: "vote", asks: &VOTE, grants: &VOTE_REPLY, flag: "vote_granted" },
+    grant: GrantKind {
+        question: "vote",
+        request_kind: &VOTE,
+        reply_kind: &VOTE_REPLY,
+        granted_field: "vote_granted",
+    },
     question: "meter.votes",
     subject: |asker| if asker.role == Role::Candidate { Some(asker.term()) } else { None },
     is_granted_by: |asker, voter| asker.votes_granted.contains(voter),
@@ -56,7 +66,12 @@ pub(crate) static VOTES: GrantRequest = GrantRequest {
 
 /// A leader asks its followers to store its whole log.
 pub(crate) static APPENDS: GrantRequest = GrantRequest {
-    grant: Grant { word: "append", asks: &APPEND, grants: &APPEND_REPLY, flag: "success" },
+    grant: GrantKind {
+        question: "append",
+        request_kind: &APPEND,
+        reply_kind: &APPEND_REPLY,
+        granted_field: "success",
+    },
     question: "meter.entry",
     subject: |asker| if asker.role == Role::Leader { Some(asker.last_index()) } else { None },
     is_granted_by: |asker, voter| voter == asker.id || asker.match_index.get(voter) >= asker.last_index(),
@@ -79,18 +94,18 @@ pub(super) fn cannot_vote_for(candidate: &Raft, voter: &Raft) -> bool {
 /// the leader retries with earlier entries.
 fn confirms_whole_log(leader: &Raft, follower: &Raft, reply: &AnyInFlight) -> bool {
     let last = leader.last_index();
-    reaches(reply.field("match_index"), last)
+    is_at_least(reply.field("match_index"), last)
         && follower.disk.log.digest_at(last) == leader.disk.log.digest_at(last)
 }
 
 /// Whether a field of a message is a number of at least `min`.
-pub(crate) fn reaches(value: Option<Datum>, min: u64) -> bool {
+pub(crate) fn is_at_least(value: Option<Datum>, min: u64) -> bool {
     matches!(value, Some(Datum::Number(number)) if number >= min)
 }
 
 /// The arguments of open questions: each voter that has not granted a request, paired with the asker.
 pub(crate) fn ungranted_pairs(asker: &Raft, is_granted_by: impl Fn(NodeId) -> bool) -> Vec<Vec<Datum>> {
-    let missing = asker.voters().filter(|voter| !is_granted_by(*voter));
+    let missing = asker.other_voters().filter(|voter| !is_granted_by(*voter));
     missing.map(|voter| vec![voter.into(), asker.id.into()]).collect()
 }
 
@@ -101,8 +116,8 @@ impl GrantRequest {
     }
 
     /// Each pair of a voter and a running asker that does not know of that voter's grant.
-    pub(crate) fn open_pairs(&self, facts: &Facts) -> Vec<Vec<Datum>> {
-        let running = facts.nodes.iter().filter(|node| node.up).map(NodeFacts::of::<Raft>);
+    pub(crate) fn ungranted_pairs(&self, facts: &Facts) -> Vec<Vec<Datum>> {
+        let running = facts.nodes.iter().filter(|node| node.up).map(NodeFacts::state_as::<Raft>);
 
         let mut pairs = Vec::new();
         for asker in running.filter(|server| self.is_made_by(server)) {
@@ -112,8 +127,8 @@ impl GrantRequest {
     }
 
     /// Where a voter stands on the request of `asker`, including the messages in flight.
-    fn answer(&self, voter: &Raft, asker: &Raft, facts: &Facts) -> PollAnswer {
-        let Grant { asks: request_kind, grants: reply_kind, .. } = self.grant;
+    fn answer(&self, voter: &Raft, asker: &Raft, facts: &Facts) -> VoteStatus {
+        let GrantKind { request_kind, reply_kind, .. } = self.grant;
         let is_request = |flight: &AnyInFlight| (self.is_current)(asker, flight);
         let is_grant = |flight: &AnyInFlight| self.outcome(flight, voter, asker) == Some(true);
         let is_denial = |flight: &AnyInFlight| self.outcome(flight, voter, asker) == Some(false);
@@ -121,22 +136,27 @@ impl GrantRequest {
         let link = (voter.id, asker.id);
         let has_granted = (self.is_granted_by)(asker, voter.id);
         let has_refused = (self.cannot_grant)(asker, voter)
-            || facts.in_flight_status(reply_kind, link, is_denial, PollAnswer::No).is_some();
-        facts.stance(link, (has_granted, has_refused), (reply_kind, is_grant), (request_kind, is_request))
+            || facts.in_flight_status(reply_kind, link, is_denial, VoteStatus::No).is_some();
+        facts.vote_status(
+            link,
+            (has_granted, has_refused),
+            (reply_kind, is_grant),
+            (request_kind, is_request),
+        )
     }
 
     /// Whether a reply grants or denies the current request, or `None` if it does not settle that request.
     fn outcome(&self, reply: &AnyInFlight, voter: &Raft, asker: &Raft) -> Option<bool> {
-        let Datum::Flag(granted) = reply.field(self.grant.flag)? else { return None };
+        let Datum::Flag(granted) = reply.field(self.grant.granted_field)? else { return None };
         let settles = (self.is_current)(asker, reply) && (self.is_final)(asker, voter, reply);
         if settles { Some(granted) } else { None }
     }
 }
 
 /// What a node is collecting (pre-votes, votes or acknowledgments), and the position of every other node.
-pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
-    let asker: &Raft = node.of();
-    let request = [&WOULD_VOTE, &VOTES, &APPENDS].into_iter().find(|request| request.is_made_by(asker))?;
+pub fn vote_collection(node: &NodeFacts, facts: &Facts) -> Option<VoteCollection> {
+    let asker: &Raft = node.state_as();
+    let request = [&PREVOTES, &VOTES, &APPENDS].into_iter().find(|request| request.is_made_by(asker))?;
     let subject = (request.subject)(asker)?;
 
     // A leader that has committed its whole log is not waiting for anyone.
@@ -146,24 +166,25 @@ pub fn poll(node: &NodeFacts, facts: &Facts) -> Option<Poll> {
 
     let members = &asker.extensions.members;
     let question = UiText::plain(request.question).with("what", subject);
-    let poll = Poll::new(node, question, facts, |voter| request.answer(voter.of(), asker, facts));
-    let mut poll = poll.among(members.voters);
+    let collection =
+        VoteCollection::new(node, question, facts, |voter| request.answer(voter.state_as(), asker, facts));
+    let mut collection = collection.with_voters(members.voters);
 
     // In a joint configuration, the number that is needed depends on which voters have agreed.
     if let Some(joint) = members.joint {
         let agreed = members.voters.iter().filter(|voter| (request.is_granted_by)(asker, *voter));
-        poll.needed = joint.needed(agreed.collect());
+        collection.needed = joint.smallest_quorum_with(agreed.collect());
     }
-    Some(poll)
+    Some(collection)
 }
 
 /// Whether a message is a snapshot that includes the entry at this index.
 pub(super) fn is_snapshot_with(message: &dyn AnyEnvelope, index: u64) -> bool {
-    reaches(message.field("last_included_index"), index)
+    is_at_least(message.field("last_included_index"), index)
 }
 
 /// Matches the messages of a leader's term that would bring a follower's log up to an index.
-pub(super) fn messages_with_entry(leader: &Raft, follower: NodeId, index: u64) -> MessageTest {
+pub(super) fn messages_with_entry(leader: &Raft, follower: NodeId, index: u64) -> MessagePredicate {
     let leader_id = leader.id;
     let term = leader.term();
     Box::new(move |message| {

@@ -15,10 +15,10 @@ pub(crate) fn describe(facts: &Facts) -> Vec<UiText> {
     // Reading a configuration from a log needs only the options.
     let world = World {
         config: facts.config,
-        broken: BugSet::default(),
+        injected_bugs: BugSet::default(),
         live: NodeSet::default(),
         now: 0,
-        begun: true,
+        has_run_begun: true,
     };
     let Some(committed) = committed_configuration(facts, &world) else { return Vec::new() };
 
@@ -28,7 +28,7 @@ pub(crate) fn describe(facts: &Facts) -> Vec<UiText> {
 }
 
 fn servers(facts: &Facts) -> impl Iterator<Item = &Raft> {
-    facts.nodes.iter().map(|node| node.of())
+    facts.nodes.iter().map(|node| node.state_as())
 }
 
 /// The newest configuration within the longest committed prefix of any log.
@@ -59,13 +59,14 @@ fn describe_differing(committed: Configuration, facts: &Facts, world: &World) ->
 
 /// How many entries at the start of a server's log are committed, whether or not the server knows it.
 fn committed_prefix(raft: &Raft, facts: &Facts) -> u64 {
-    committed_log(facts.safety()).common(&raft.disk.log)
+    committed_log(facts.safety()).common_prefix_len(&raft.disk.log)
 }
 
 /// Lists the voters, the learners and the remaining nodes, and the two halves of a joint configuration.
 fn describe_committed(configuration: Configuration, facts: &Facts) -> Vec<UiText> {
     let Configuration { voters, learners, joint } = configuration;
-    let outsiders = facts.config.all().filter(|node| !voters.contains(*node) && !learners.contains(*node));
+    let outsiders =
+        facts.config.node_ids().filter(|node| !voters.contains(*node) && !learners.contains(*node));
     let groups =
         [("show.voters", voters), ("show.learners", learners), ("show.non-members", outsiders.collect())];
 
@@ -76,7 +77,7 @@ fn describe_committed(configuration: Configuration, facts: &Facts) -> Vec<UiText
         }
     }
     if let Some(joint) = joint {
-        sentences.push(UiText { key: "show.joint".into(), values: joint.names().into() });
+        sentences.push(UiText { key: "show.joint".into(), arguments: joint.name_arguments().into() });
     }
     sentences
 }
@@ -93,7 +94,7 @@ fn about_configuration(key: &'static str, configuration: Configuration) -> UiTex
 
     let mut text = UiText::plain(key).with("kind", String::from(description_key));
     if let Some(joint) = joint {
-        text.values.extend(joint.names());
+        text.arguments.extend(joint.name_arguments());
     }
     text.with("members", voters).with("learners", learners)
 }

@@ -1,6 +1,6 @@
 //! The `plant` command for Raft, which sets the disk and the memory of a server before a run starts.
 
-use crate::model::text::number;
+use crate::model::text::parse_number;
 use crate::model::{Entry, Log, NodeId, NodeSet};
 use crate::protocol::PlantError;
 use crate::protocol::plant::EMPTY_SLOT;
@@ -49,13 +49,13 @@ pub(crate) fn plant_memory(
 
 /// Applies `commit=2`: the server commits and applies its log up to that index.
 fn plant_commit(raft: &mut Raft, value: &str, out: &mut Out) -> Result<(), PlantError> {
-    let commit = number(value).ok_or(PlantError::BadValue("commit=2"))?;
+    let commit = parse_number(value).ok_or(PlantError::BadValue("commit=2"))?;
     let entries = raft.last_index();
     if commit > entries {
         return Err(PlantError::OutsideLog { range: (0, entries), entries });
     }
 
-    raft.apply(commit, out);
+    raft.buggy_commit_and_apply(commit, out);
     Ok(())
 }
 
@@ -120,7 +120,7 @@ pub(crate) fn parse_progress(text: &str, peers: NodeSet) -> Option<Vec<(NodeId, 
     if peers.is_empty() {
         return None;
     }
-    if let Some(index) = number(text) {
+    if let Some(index) = parse_number(text) {
         return Some(peers.iter().map(|peer| (peer, index)).collect());
     }
 
@@ -131,13 +131,13 @@ pub(crate) fn parse_progress(text: &str, peers: NodeSet) -> Option<Vec<(NodeId, 
         if !peers.contains(peer) {
             return None;
         }
-        indexes.push((peer, number(index)?));
+        indexes.push((peer, parse_number(index)?));
     }
     Some(indexes)
 }
 
 fn parse_term(text: &str) -> Option<u64> {
-    number(text).filter(|term| *term <= MAX_TERM)
+    parse_number(text).filter(|term| *term <= MAX_TERM)
 }
 
 /// Parses `1:a,1:b,4:c`. Terms start at 1 and never fall. A dash is an empty log.
@@ -153,7 +153,7 @@ pub(crate) fn parse_log(text: &str) -> Option<Log> {
         if term < log.last_term().max(1) || command.is_empty() {
             return None;
         }
-        log.push(Entry { term, command: Some(command.into()), serial: 0 });
+        log.push(Entry { term, command: Some(command.into()), request_number: 0 });
     }
     Some(log)
 }

@@ -8,7 +8,7 @@ use crate::protocol::raft::{Raft, Role};
 /// The remark on each node, in its forms from the longest to the shortest. It is empty if the log is as it should be.
 pub fn remarks(facts: &Facts) -> Vec<Vec<UiText>> {
     let Some(leader) = facts.newest_leader() else { return Vec::new() };
-    facts.nodes.iter().map(|node| remark(node.of(), leader.of(), facts)).collect()
+    facts.nodes.iter().map(|node| remark(node.state_as(), leader.state_as(), facts)).collect()
 }
 
 /// A sentence that may mention the leader.
@@ -30,7 +30,7 @@ fn role_remark(server: &Raft, leader: &Raft) -> Option<Vec<UiText>> {
     if server.id == leader.id {
         let commit = server.commit_index;
         let text = sentence("pane.remark-commit", leader).with("commit", commit).with("applied", commit);
-        return Some(text.with_short_form());
+        return Some(text.and_short_form());
     }
     if !leader.peers().any(|peer| peer == server.id) {
         return Some(vec![sentence("pane.remark-no-member", leader)]);
@@ -42,21 +42,21 @@ fn role_remark(server: &Raft, leader: &Raft) -> Option<Vec<UiText>> {
         return Some(vec![sentence(key, leader).with("term", term)]);
     }
     if term > leader.term() {
-        return Some(sentence("pane.remark-higher", leader).with("term", term).with_short_form());
+        return Some(sentence("pane.remark-higher", leader).with("term", term).and_short_form());
     }
     None
 }
 
 /// The remark on a follower that has another entry than the leader at some index.
 fn conflict_remark(follower: &Raft, leader: &Raft) -> Option<Vec<UiText>> {
-    let index = follower.disk.log.common(&leader.disk.log) + 1;
+    let index = follower.disk.log.common_prefix_len(&leader.disk.log) + 1;
     if index > follower.last_index().min(leader.last_index()) {
         return None;
     }
 
     // The long form names the index of a conflict, but entries conflict only if their terms differ (§5.3). If a broken
     // rule has produced two different entries of the same term, only the short form is used.
-    let mut forms = sentence("pane.remark-differs", leader).with("index", index).with_short_form();
+    let mut forms = sentence("pane.remark-differs", leader).with("index", index).and_short_form();
     if follower.disk.log.term_at(index) == leader.disk.log.term_at(index) {
         forms.remove(0);
     }
@@ -82,7 +82,7 @@ fn link_remark(follower: &Raft, leader: &Raft, facts: &Facts) -> Option<Vec<UiTe
 
 /// For a follower without conflicts: a message in flight that brings news, or else what it or the leader still lacks.
 fn replication_remark(follower: &Raft, leader: &Raft, facts: &Facts) -> Vec<UiText> {
-    let last_shared = follower.disk.log.common(&leader.disk.log);
+    let last_shared = follower.disk.log.common_prefix_len(&leader.disk.log);
     let matched = leader.match_index.get(follower.id);
     let is_up = !facts.down().contains(follower.id);
 
@@ -105,10 +105,10 @@ fn replication_remark(follower: &Raft, leader: &Raft, facts: &Facts) -> Vec<UiTe
     if last_shared < leader.last_index() {
         vec![sentence("pane.remark-lacks", leader).with("count", leader.last_index() - last_shared)]
     } else if matched < last_shared {
-        sentence("pane.remark-unknown", leader).with("index", last_shared).with_short_form()
+        sentence("pane.remark-unknown", leader).with("index", last_shared).and_short_form()
     } else if is_up && follower.commit_index < leader.commit_index {
         // A crashed node has no commitIndex, and may well have heard of the commit.
-        sentence("pane.remark-behind", leader).with("index", leader.commit_index).with_short_form()
+        sentence("pane.remark-behind", leader).with("index", leader.commit_index).and_short_form()
     } else {
         Vec::new()
     }
@@ -131,7 +131,7 @@ impl MessageNote {
 
     fn describe(self, key: &'static str, key_if_held: &'static str) -> Vec<UiText> {
         let sentence = UiText::plain(if self.held { key_if_held } else { key });
-        sentence.with("index", self.index).with("message", self.message.to_string()).with_short_form()
+        sentence.with("index", self.index).with("message", self.message.to_string()).and_short_form()
     }
 }
 

@@ -5,9 +5,11 @@
 //! replies with a success. So a follower is being repaired, or just was, if at most one success follows its last
 //! rejection.
 //!
-//! The overview shows a repair as a [`Round`] of four phases, and marks its indexes in the [`Grid`] of logs.
+//! The overview shows a repair as a [`TrackedRound`] of four phases, and marks its indexes in the [`Grid`] of logs.
 
-use crate::model::overview::{Grid, GridColumn, Round, RoundKind, RoundState, Source, Topic};
+use crate::model::overview::{
+    Grid, GridColumn, OverviewInput, RoundKind, RoundMessageFilter, RoundState, TrackedRound,
+};
 use crate::model::text::grouped;
 use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::raft::Raft;
@@ -54,7 +56,7 @@ fn is_check_result(message: &dyn AnyEnvelope, leader: &Raft) -> bool {
     message.to() == leader.id
         && message.epoch() == leader.term()
         && *message.kind() == APPEND_REPLY
-        && !message.refuses_old_term()
+        && !message.rejects_stale_term()
 }
 
 /// The prevLogIndex of the request that a reply answers, if that request is among the `earlier` messages.
@@ -65,8 +67,8 @@ fn checked_index(reply: &dyn AnyEnvelope, earlier: &[Arc<dyn AnyEnvelope>]) -> O
 }
 
 /// The leader's repairs. A finished one remains until the follower's next reply or the leader's next entry.
-pub(super) fn repairs(leader: &Raft, source: &Source<'_>) -> Vec<Repair> {
-    let rejections = recent_rejections(leader, source.sent);
+pub(super) fn repairs(leader: &Raft, source: &OverviewInput<'_>) -> Vec<Repair> {
+    let rejections = recent_rejections(leader, source.recent_messages);
     let mut repairs: Vec<Repair> =
         rejections.iter().filter_map(|rejection| Repair::after(rejection, leader, source.facts)).collect();
     repairs.sort_by_key(|repair| repair.follower);
@@ -169,17 +171,17 @@ impl Repair {
 
         for column in &mut grid.columns {
             if column.position == self.next_index {
-                column.next.insert(self.follower);
+                column.next_index_of.insert(self.follower);
             }
             if column.position == self.failed_index {
-                column.failed.insert(self.follower);
+                column.mismatched_followers.insert(self.follower);
             }
         }
     }
 }
 
 /// Shows the repairs as rounds. Followers that have come equally far share one, which is stuck while they cannot be reached.
-pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<Round> {
+pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<TrackedRound> {
     let is_stuck = |repair: &Repair| {
         !matches!(repair.phase, Phase::Confirmed(_))
             && !facts.connected_to(leader.id).contains(repair.follower)
@@ -190,18 +192,18 @@ pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<Ro
     for (((position, label), is_stuck), followers) in groups {
         let followers = NodeSet::from_iter(followers);
         let text = |key| UiText::plain(key).with("node", leader.id).with("follower", followers);
-        let mut round = Round::new(text("tracker.repair"), Some(leader.id), &PHASES)
-            .of_kind(RoundKind::Repair)
-            .colored(leader.term());
-        round.topic = Topic::RequestsTo(followers);
+        let mut round = TrackedRound::new(text("tracker.repair"), Some(leader.id), &PHASES)
+            .with_kind(RoundKind::LogRepair)
+            .with_hue(leader.term());
+        round.message_filter = RoundMessageFilter::RequestsTo(followers);
         round.phases[position] = label;
 
         rounds.push(if position == PHASES.len() - 1 {
             round.done()
         } else if is_stuck {
-            round.at(position, None).stopped("tracker.no-contact", text("round.no-contact"))
+            round.at_phase(position, None).stuck_with_sentence("tracker.no-contact", text("round.no-contact"))
         } else {
-            Round { sentence: Some(text("round.repairing")), ..round.at(position, None) }
+            TrackedRound { stall_sentence: Some(text("round.repairing")), ..round.at_phase(position, None) }
         });
     }
     rounds
@@ -209,7 +211,10 @@ pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<Ro
 
 /// Adds the rounds of repairs to a leader's other rounds. The tracker has room for only the last rounds, so the most
 /// important ones go to the end: the entry that is being replicated, and one running repair.
-pub(super) fn merge_rounds(mut rounds: Vec<Round>, mut repairs: Vec<Round>) -> Vec<Round> {
+pub(super) fn merge_rounds(
+    mut rounds: Vec<TrackedRound>,
+    mut repairs: Vec<TrackedRound>,
+) -> Vec<TrackedRound> {
     // Running repairs go last, and finished ones just before them.
     repairs.sort_by_key(|round| (round.state == RoundState::Running, round.state == RoundState::Done));
     let running_entry = rounds.pop_if(|round| round.state == RoundState::Running);

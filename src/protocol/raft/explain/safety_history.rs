@@ -1,15 +1,17 @@
 //! The history that Raft's guarantees and facts need.
 //!
 //! A guarantee such as "at most one leader per term" is about a whole run, but a server forgets its role in a crash and
-//! overwrites its vote and its entries. So [`record`] adds each vote, leader and applied entry to [`Terms`], which no
+//! overwrites its vote and its entries. So [`record_change`] adds each vote, leader and applied entry to [`RaftRecord`], which no
 //! server can read. Primary-backup replication uses the same record for its writes.
 //!
 //! `committed` and `applied` are the same log unless servers have applied different entries. Then `committed` is the
 //! longest of their logs, and `applied` has the first entry that was applied at each index. `a.common(b)` is the
 //! length of the prefix that two logs share.
 
-use crate::model::safety::key;
-use crate::model::{Change, Digest, Entry, Log, NodeId, NodeSet, Record, SafetyHistory, SharedMap};
+use crate::model::safety::epoch_node_key;
+use crate::model::{
+    Entry, Log, NodeChange, NodeId, NodeSet, RenamingHasher, SafetyHistory, SafetyRecord, SharedMap,
+};
 use crate::protocol::raft::{Raft, Role};
 use std::collections::BTreeSet;
 use std::hash::Hash;
@@ -17,28 +19,36 @@ use std::sync::Arc;
 
 /// The votes, leaders and committed entries of a whole run.
 #[derive(Clone, Debug, Default)]
-pub struct Terms {
+pub struct RaftRecord {
     /// The candidates that a node has voted for in a term, by [`key`].
     pub votes: SharedMap<NodeSet>,
     /// The nodes that have been leader, by term.
     pub leaders: SharedMap<NodeSet>,
     /// The longest log that any server has applied, and so knew to be committed.
-    pub committed: Log,
+    pub longest_applied: Log,
     /// The lowest term in which an index was committed. It never falls along the log: all earlier entries are committed
     /// together with it.
     pub commit_terms: SharedMap<u64>,
     /// For each index, the entry that was applied first.
-    pub applied: Log,
+    pub first_applied: Log,
     /// Entries that clients were told about, by index. Several at one index mean that a rule was broken.
     pub acknowledged: SharedMap<Vec<Entry>>,
     /// Whether any other entry than those of the longest log was applied.
-    pub contradicted: bool,
+    pub has_applied_conflict: bool,
 }
 
-impl Record for Terms {
-    fn digest(&self, hasher: &mut Digest) {
+impl SafetyRecord for RaftRecord {
+    fn digest(&self, hasher: &mut RenamingHasher) {
         // Naming every field makes sure that a new one is not forgotten.
-        let Terms { votes, leaders, committed, commit_terms, applied, acknowledged, contradicted } = self;
+        let RaftRecord {
+            votes,
+            leaders,
+            longest_applied: committed,
+            commit_terms,
+            first_applied: applied,
+            acknowledged,
+            has_applied_conflict,
+        } = self;
 
         hash_votes(votes, hasher);
         leaders.hash_into(hasher, |nodes| Some(*nodes));
@@ -48,19 +58,19 @@ impl Record for Terms {
                 entries.iter().map(|entry| (entry.term, entry.command.clone())).collect();
             Some(sorted)
         });
-        (committed, applied, contradicted).hash(hasher);
+        (committed, applied, has_applied_conflict).hash(hasher);
     }
 }
 
 /// Hashes the votes. Their keys contain the voter, so they are sorted again after symmetry reduction has renamed it.
-fn hash_votes(votes: &SharedMap<NodeSet>, hasher: &mut Digest) {
-    let names = hasher.names();
+fn hash_votes(votes: &SharedMap<NodeSet>, hasher: &mut RenamingHasher) {
+    let names = hasher.renaming();
     let mut renamed_votes = BTreeSet::new();
-    votes.each(|key, candidates| {
+    votes.for_each(|key, candidates| {
         if let Some((term, voter)) = term_and_voter(key)
             && !candidates.is_empty()
         {
-            renamed_votes.insert((term, names.of(voter), names.count(*candidates)));
+            renamed_votes.insert((term, names.new_name(voter), names.count_by_new_name(*candidates)));
         }
     });
     renamed_votes.hash(hasher);
@@ -74,27 +84,27 @@ fn term_and_voter(key: u64) -> Option<(u64, NodeId)> {
 }
 
 /// Raft's part of the safety history.
-pub fn terms(history: &SafetyHistory) -> &Terms {
-    history.of()
+pub fn raft_record(history: &SafetyHistory) -> &RaftRecord {
+    history.record()
 }
 
-/// The entries that are committed in the paper's sense. [`Terms::committed`] has only those that a server has applied.
+/// The entries that are committed in the paper's sense. [`RaftRecord::longest_applied`] has only those that a server has applied.
 pub(crate) fn committed_log(history: &SafetyHistory) -> &Log {
-    let applied = &terms(history).committed;
+    let applied = &raft_record(history).longest_applied;
     let replicated = &history.replication.committed;
-    if replicated.common(applied) == applied.last_index() { replicated } else { applied }
+    if replicated.common_prefix_len(applied) == applied.last_index() { replicated } else { applied }
 }
 
 /// Whether a majority has stored other entries than those that were applied, which takes a bug. Entries may then be
 /// committed although [`committed_log`] lacks them.
 pub(crate) fn has_conflicting_commits(history: &SafetyHistory) -> bool {
     let replicated = &history.replication.committed;
-    committed_log(history).common(replicated) < replicated.last_index()
+    committed_log(history).common_prefix_len(replicated) < replicated.last_index()
 }
 
 /// Adds a step's new vote, new leadership and newly applied entries to the history.
-pub(crate) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
-    let (before, after) = change.of::<Raft>();
+pub(crate) fn record_change(history: &mut SafetyHistory, change: &NodeChange<'_>) {
+    let (before, after) = change.states_as::<Raft>();
     let node = change.after.id;
     let term = after.term();
 
@@ -102,12 +112,12 @@ pub(crate) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     let is_new_vote =
         is_initial_state || before.term() != term || before.disk.voted_for != after.disk.voted_for;
     if is_new_vote && let Some(candidate) = after.disk.voted_for {
-        history.edit::<Terms>().votes.entry(key(term, node)).insert(candidate);
+        history.record_mut::<RaftRecord>().votes.entry(epoch_node_key(term, node)).insert(candidate);
     }
 
     let was_leader = before.role == Role::Leader && before.term() == term;
     if after.role == Role::Leader && !was_leader {
-        history.edit::<Terms>().leaders.entry(term).insert(node);
+        history.record_mut::<RaftRecord>().leaders.entry(term).insert(node);
     }
 
     let log = &after.disk.log;
@@ -120,37 +130,37 @@ pub(crate) fn record(history: &mut SafetyHistory, change: &Change<'_>) {
     }
 
     if after.applied != before.applied {
-        history.edit::<Terms>().record_applied(before, after);
+        history.record_mut::<RaftRecord>().record_applied(before, after);
     }
 }
 
 /// Removes the vote of a server in a term that it has left for good.
 pub(crate) fn forget_vote(history: &mut SafetyHistory, voter: NodeId, term: u64) {
-    if terms(history).has_voted(voter, term) {
-        *history.edit::<Terms>().votes.entry(key(term, voter)) = NodeSet::default();
+    if raft_record(history).has_voted(voter, term) {
+        *history.record_mut::<RaftRecord>().votes.entry(epoch_node_key(term, voter)) = NodeSet::default();
     }
 }
 
-impl Terms {
+impl RaftRecord {
     /// Whether a vote of this server in this term is recorded.
     pub(crate) fn has_voted(&self, voter: NodeId, term: u64) -> bool {
-        self.votes.get(key(term, voter)).is_some_and(|candidates| !candidates.is_empty())
+        self.votes.get(epoch_node_key(term, voter)).is_some_and(|candidates| !candidates.is_empty())
     }
 
     /// Records the entries that a server has applied in a step.
     fn record_applied(&mut self, before: &Raft, after: &Raft) {
-        let applied_before = before.applied.common(&after.applied);
+        let applied_before = before.applied.common_prefix_len(&after.applied);
         let first_unrecorded = self.last_recorded(applied_before, after) + 1;
 
         // Usually the server continues the recorded log, whose entries can then be shared.
-        if self.applied.common(&after.applied) == self.applied.last_index() {
-            self.applied = after.applied.clone();
+        if self.first_applied.common_prefix_len(&after.applied) == self.first_applied.last_index() {
+            self.first_applied = after.applied.clone();
         }
 
         for index in first_unrecorded..=after.applied.last_index() {
             let Some(entry) = after.applied.entry(index) else { break };
-            if index > self.applied.last_index() {
-                self.applied.push(entry.clone());
+            if index > self.first_applied.last_index() {
+                self.first_applied.push(entry.clone());
             }
             if !self.was_committed_by(index, after.term()) {
                 *self.commit_terms.entry(index) = after.term();
@@ -159,7 +169,7 @@ impl Terms {
                 self.record_acknowledgment(index, entry);
             }
         }
-        self.commit(&after.applied);
+        self.record_commit(&after.applied);
     }
 
     /// Whether an index is recorded as committed in this term or a lower one.
@@ -172,7 +182,7 @@ impl Terms {
     /// After a crash, a server applies its whole log again. Skipping what is known keeps that step fast in a long run.
     fn last_recorded(&self, applied_before: u64, server: &Raft) -> u64 {
         let term = server.term();
-        let last_known = self.committed.common(&server.applied);
+        let last_known = self.longest_applied.common_prefix_len(&server.applied);
         if !self.was_committed_by(last_known, term) {
             return applied_before;
         }
@@ -198,13 +208,13 @@ impl Terms {
     }
 
     /// Records that a whole log is committed, and whether that contradicts an earlier one.
-    pub(crate) fn commit(&mut self, log: &Log) {
-        let shorter_len = self.committed.last_index().min(log.last_index());
-        if self.committed.common(log) < shorter_len {
-            self.contradicted = true;
+    pub(crate) fn record_commit(&mut self, log: &Log) {
+        let shorter_len = self.longest_applied.last_index().min(log.last_index());
+        if self.longest_applied.common_prefix_len(log) < shorter_len {
+            self.has_applied_conflict = true;
         }
-        if log.last_index() > self.committed.last_index() {
-            self.committed = log.clone();
+        if log.last_index() > self.longest_applied.last_index() {
+            self.longest_applied = log.clone();
         }
     }
 
@@ -221,8 +231,8 @@ impl Terms {
         skip_through: u64,
     ) -> Option<(u64, &Entry)> {
         // Usually the log has everything that was ever committed, which one comparison shows.
-        let last_committed = self.committed.last_index();
-        if self.committed.common(log) == last_committed && !self.contradicted {
+        let last_committed = self.longest_applied.last_index();
+        if self.longest_applied.common_prefix_len(log) == last_committed && !self.has_applied_conflict {
             return None;
         }
 
@@ -245,9 +255,10 @@ impl Terms {
         mut is_retained: impl FnMut(u64, &Entry) -> bool,
     ) -> Option<(u64, &Entry)> {
         // Unless logs have contradicted each other, every acknowledged entry is in the committed log.
-        let skip_through = if self.contradicted { 0 } else { self.committed.common(log) };
+        let skip_through =
+            if self.has_applied_conflict { 0 } else { self.longest_applied.common_prefix_len(log) };
 
-        for index in skip_through + 1..=self.committed.last_index() {
+        for index in skip_through + 1..=self.longest_applied.last_index() {
             for entry in self.acknowledged_at(index) {
                 if entry.term < term || log.entry(index) == Some(entry) {
                     continue;
@@ -264,7 +275,7 @@ impl Terms {
 /// Whether a server answers a client when it applies an entry in a step. Only the leader that appended the entry does,
 /// and no client waits for a no-op or for some entries of a joint membership change.
 fn answers_client(before: &Raft, after: &Raft, index: u64, entry: &Entry) -> bool {
-    let is_unanswered_change = before.is_unanswered_change(index) || after.is_unanswered_change(index);
+    let is_unanswered_change = before.is_change_without_reply(index) || after.is_change_without_reply(index);
     let has_client = entry.command.is_some() && !is_unanswered_change;
     after.role == Role::Leader && entry.term == after.term() && has_client
 }

@@ -1,7 +1,7 @@
 //! What a candidate or leader is working on, and which replies it has counted.
 
 use super::grants::cannot_vote_for;
-use crate::model::overview::{Exchange, Pattern, Tally, Wanted};
+use crate::model::overview::{AwaitedReply, MessagePattern, RoundMessages, Tally};
 use crate::model::{Facts, Voters};
 use crate::protocol::raft::message::{
     APPEND, APPEND_REPLY, PREVOTE, PREVOTE_REPLY, SNAPSHOT, VOTE, VOTE_REPLY,
@@ -15,7 +15,7 @@ pub(super) fn voters(raft: &Raft) -> Voters {
 }
 
 /// The pre-votes or votes that a server has counted, if it is asking for any.
-pub(crate) fn election(raft: &Raft, facts: &Facts) -> Option<Tally> {
+pub(crate) fn election_tally(raft: &Raft, facts: &Facts) -> Option<Tally> {
     if raft.is_prevoting() {
         return Some(prevotes(raft, facts));
     }
@@ -24,19 +24,20 @@ pub(crate) fn election(raft: &Raft, facts: &Facts) -> Option<Tally> {
 
 /// The replies to a server's latest PreVote.
 pub(super) fn prevotes(raft: &Raft, facts: &Facts) -> Tally {
-    let message = |kind| Pattern::of(kind).with("question", raft.disk.prevote_seq);
+    let message = |kind| MessagePattern::of(kind).with("question", raft.disk.prevote_seq);
     let exchange =
-        Exchange::new(raft.id, message(&PREVOTE), message(&PREVOTE_REPLY).with("vote_granted", true));
-    Tally::new(Wanted::PreVotes, exchange, voters(raft), raft.extensions.prevotes)
-        .required_by(&MAJORITY_OF_VOTES, facts)
+        RoundMessages::new(raft.id, message(&PREVOTE), message(&PREVOTE_REPLY).with("vote_granted", true));
+    Tally::new(AwaitedReply::PreVotes, exchange, voters(raft), raft.extensions.prevotes)
+        .with_quorum_rule(&MAJORITY_OF_VOTES, facts)
 }
 
 /// The votes for a server in its term.
 pub(super) fn votes(raft: &Raft, facts: &Facts) -> Tally {
-    let message = |kind| Pattern::of(kind).with("term", raft.term());
-    let exchange = Exchange::new(raft.id, message(&VOTE), message(&VOTE_REPLY).with("vote_granted", true));
-    Tally::new(Wanted::Votes, exchange, voters(raft), raft.votes_granted)
-        .required_by(&MAJORITY_OF_VOTES, facts)
+    let message = |kind| MessagePattern::of(kind).with("term", raft.term());
+    let exchange =
+        RoundMessages::new(raft.id, message(&VOTE), message(&VOTE_REPLY).with("vote_granted", true));
+    Tally::new(AwaitedReply::Votes, exchange, voters(raft), raft.votes_granted)
+        .with_quorum_rule(&MAJORITY_OF_VOTES, facts)
 }
 
 /// Whether enough votes are counted, are in flight, or may answer a request in flight. A candidate never asks twice in
@@ -45,14 +46,16 @@ pub(crate) fn can_still_win(candidate: &Raft, facts: &Facts) -> bool {
     let tally = votes(candidate, facts);
     let request = candidate.vote_request(candidate.term());
     let may_grant = |voter: &Raft| {
-        let has_better_log = voter.term() == candidate.term() && voter.is_ahead_of(&request);
+        let has_better_log = voter.term() == candidate.term() && voter.has_newer_log_than(&request);
         let is_asked =
-            facts.messages.iter().any(|flight| tally.exchange.is_request(flight.message(), voter.id));
+            facts.messages.iter().any(|flight| tally.messages.is_request(flight.message(), voter.id));
         is_asked && !has_better_log && !cannot_vote_for(candidate, voter)
     };
 
-    let undecided = facts.nodes.iter().filter(|voter| may_grant(voter.of())).map(|voter| voter.id).collect();
-    !facts.rules_hold() || tally.voters.is_quorum(tally.counted.or(tally.in_flight(facts)).or(undecided))
+    let undecided =
+        facts.nodes.iter().filter(|voter| may_grant(voter.state_as())).map(|voter| voter.id).collect();
+    !facts.assumptions_hold()
+        || tally.voters.is_quorum(tally.counted.union(tally.voters_in_flight(facts)).union(undecided))
 }
 
 /// The first entry of the leader's own term that is not committed, or else its last entry.
@@ -73,8 +76,9 @@ pub(super) fn current_entry(leader: &Raft) -> u64 {
 
 /// The voters that a leader knows to store an entry, including itself.
 pub(super) fn copies(leader: &Raft, index: u64, facts: &Facts) -> Tally {
-    let message = |kind, field| Pattern::of(kind).with("term", leader.term()).reaching(field, index);
-    let exchange = Exchange {
+    let message =
+        |kind, field| MessagePattern::of(kind).with("term", leader.term()).with_at_least(field, index);
+    let exchange = RoundMessages {
         owner: leader.id,
         requests: vec![message(&APPEND, "entries"), message(&SNAPSHOT, "last_included_index")],
         grant: Some(message(&APPEND_REPLY, "match_index").with("success", true)),
@@ -82,15 +86,16 @@ pub(super) fn copies(leader: &Raft, index: u64, facts: &Facts) -> Tally {
 
     let followers = leader.match_index.iter().filter(|(_, matched)| *matched >= index);
     let holders = followers.map(|(follower, _)| follower).chain([leader.id]).collect();
-    Tally::new(Wanted::Copies, exchange, voters(leader), holders).required_by(&COMMIT_BY_MAJORITY, facts)
+    Tally::new(AwaitedReply::Copies, exchange, voters(leader), holders)
+        .with_quorum_rule(&COMMIT_BY_MAJORITY, facts)
 }
 
 /// The replies that a Raft leader has counted for the read with this number, from 1, if that read is waiting for any.
-pub(crate) fn pending_read(number: u64, facts: &Facts) -> Option<Tally> {
+pub(crate) fn pending_read_tally(number: u64, facts: &Facts) -> Option<Tally> {
     let request = facts.clients.get(number - 1).filter(|_| std::ptr::eq(facts.profile, &PROFILE))?;
-    let leader: &Raft = facts.node(request.node)?.of();
+    let leader: &Raft = facts.node(request.node)?.state_as();
     let rounds = &leader.extensions.rounds;
-    let read = rounds.pending.iter().find(|read| read.request == number)?;
+    let read = rounds.pending_reads.iter().find(|read| read.request == number)?;
 
     let Some(index) = read.index else {
         // The read waits for the leader's first commit.
@@ -101,12 +106,18 @@ pub(crate) fn pending_read(number: u64, facts: &Facts) -> Option<Tally> {
         return Some(copies(leader, index, facts));
     }
 
-    let message = |kind| Pattern::of(kind).with("term", leader.term()).since(request.asked.step);
-    let exchange = Exchange {
+    let message =
+        |kind| MessagePattern::of(kind).with("term", leader.term()).sent_since(request.made_at.step);
+    let exchange = RoundMessages {
         owner: leader.id,
         requests: vec![message(&APPEND), message(&SNAPSHOT)],
         grant: Some(message(&APPEND_REPLY)),
     };
     let followers = leader.peers().filter(|peer| rounds.answered.get(*peer) >= read.round);
-    Some(Tally::new(Wanted::Confirmations, exchange, voters(leader), followers.chain([leader.id]).collect()))
+    Some(Tally::new(
+        AwaitedReply::ReadConfirmations,
+        exchange,
+        voters(leader),
+        followers.chain([leader.id]).collect(),
+    ))
 }

@@ -5,15 +5,15 @@
 //! *open*, which means that a node is waiting for it now. The second returns the obstacles for given arguments. `win`
 //! and `apply` are never listed as open, so they are answered only when asked.
 //!
-//! [`parties`] and the functions after it answer a related question: whether an outage has left any majority that
+//! [`reachable_voters`] and the functions after it answer a related question: whether an outage has left any majority that
 //! could still commit an entry.
 
-use super::grants::{WOULD_VOTE, reaches};
+use super::grants::{PREVOTES, is_at_least};
 use super::rules;
 use crate::model::QuestionArgument::{Index, Node};
-use crate::model::why_not::refused;
+use crate::model::why_not::why_not_granted;
 use crate::model::{
-    AnyInFlight, Facts, InjectedBug, NodeId, NodeSet, PollAnswer, QuestionArgument, UiText, WhyNot,
+    AnyInFlight, Facts, InjectedBug, NodeId, NodeSet, QuestionArgument, UiText, VoteStatus, WhyNot,
 };
 use crate::protocol::raft::{Raft, Role, message};
 
@@ -29,13 +29,13 @@ pub static ALL: &[&WhyNot] = &[
     &COMMITTED,
     &WhyNot::new("apply", &[Node, Index], |_| Vec::new(), commit::why_not_apply),
     // Why has the first node not granted the second one's request for a vote, for an append, or for a pre-vote?
-    &WhyNot::new("vote", QuestionArgument::GRANT, election::missing_votes, election::why_not_vote),
-    &WhyNot::new("append", QuestionArgument::GRANT, commit::lagging_followers, commit::why_not_append),
+    &WhyNot::new("vote", QuestionArgument::OF_GRANT, election::missing_votes, election::why_not_vote),
+    &WhyNot::new("append", QuestionArgument::OF_GRANT, commit::lagging_followers, commit::why_not_append),
     &WhyNot::new(
         "prevote",
-        QuestionArgument::GRANT,
-        |facts| WOULD_VOTE.open_pairs(facts),
-        |_, arguments| refused(&WOULD_VOTE.grant, arguments),
+        QuestionArgument::OF_GRANT,
+        |facts| PREVOTES.ungranted_pairs(facts),
+        |_, arguments| why_not_granted(&PREVOTES.grant, arguments),
     ),
 ];
 
@@ -57,16 +57,16 @@ static MINORITY_COMMIT_BUGS: &[&InjectedBug] = &[
 ];
 
 fn servers(facts: &Facts) -> impl Iterator<Item = &Raft> {
-    facts.nodes.iter().map(|node| node.of())
+    facts.nodes.iter().map(|node| node.state_as())
 }
 
 /// The servers that are up.
 fn running(facts: &Facts) -> impl Iterator<Item = &Raft> {
-    facts.nodes.iter().filter(|node| node.up).map(|node| node.of())
+    facts.nodes.iter().filter(|node| node.up).map(|node| node.state_as())
 }
 
 fn server(facts: &Facts, node: NodeId) -> Option<&Raft> {
-    facts.node(node).map(|node| node.of())
+    facts.node(node).map(|node| node.state_as())
 }
 
 /// A server's state, if it is the leader of this term.
@@ -88,18 +88,18 @@ fn with_count(mut sentence: UiText, joint_key: &'static str, raft: &Raft, agreed
     };
 
     sentence.key = joint_key.into();
-    sentence.values.extend(joint.names());
-    sentence.values.extend(joint.counts(agreed));
+    sentence.arguments.extend(joint.name_arguments());
+    sentence.arguments.extend(joint.count_arguments(agreed));
     sentence
 }
 
 /// Pairs of a set of voters and the servers that a possible leader can count on. If these are no majority of the voters
 /// in any pair, nothing can be committed. The list is empty if that does not follow, because an injected bug commits
 /// without a majority or the injected bugs are secret.
-pub(crate) fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
+pub(crate) fn reachable_voters(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
     let needs_no_majority =
-        MINORITY_COMMIT_BUGS.iter().chain(LENGTH_BUGS).any(|bug| facts.broken.contains(bug));
-    if facts.config.secret || needs_no_majority {
+        MINORITY_COMMIT_BUGS.iter().chain(LENGTH_BUGS).any(|bug| facts.injected_bugs.contains(bug));
+    if facts.config.hides_bugs || needs_no_majority {
         return Vec::new();
     }
 
@@ -124,7 +124,7 @@ fn configuration_matters(raft: &Raft, facts: &Facts) -> bool {
 
 /// Whether a server is up and not paused, so that it can handle messages.
 fn is_responsive(node: NodeId, facts: &Facts) -> bool {
-    facts.arrives(node, node)
+    facts.can_deliver(node, node)
 }
 
 /// The servers that a server can reach and, if it leads, those that have acknowledged its next entry to commit.
@@ -134,7 +134,7 @@ fn possible_supporters(raft: &Raft, facts: &Facts) -> NodeSet {
         return supporters;
     }
 
-    for follower in facts.config.all() {
+    for follower in facts.config.node_ids() {
         if has_acknowledged(follower, raft, raft.commit_index + 1, facts) {
             supporters.insert(follower);
         }
@@ -144,10 +144,11 @@ fn possible_supporters(raft: &Raft, facts: &Facts) -> NodeSet {
 
 /// Whether a follower's acknowledgment of an index has reached the leader, or is in flight and can still reach it.
 fn has_acknowledged(follower: NodeId, leader: &Raft, index: u64, facts: &Facts) -> bool {
-    let acknowledges = |flight: &AnyInFlight| reaches(flight.field("match_index"), index);
+    let acknowledges = |flight: &AnyInFlight| is_at_least(flight.field("match_index"), index);
     let link = (follower, leader.id);
-    let in_flight = facts.in_flight_status(&message::APPEND_REPLY, link, acknowledges, PollAnswer::Coming);
-    leader.match_index.get(follower) >= index || in_flight == Some(PollAnswer::Coming)
+    let in_flight =
+        facts.in_flight_status(&message::APPEND_REPLY, link, acknowledges, VoteStatus::YesInFlight);
+    leader.match_index.get(follower) >= index || in_flight == Some(VoteStatus::YesInFlight)
 }
 
 /// The voters of which `supporters` must be a majority under a server's configuration. A joint configuration has two
@@ -157,6 +158,6 @@ fn deciding_voters(raft: &Raft, supporters: NodeSet) -> NodeSet {
     let Some(joint) = members.joint else { return members.voters };
 
     // A leader that has committed the joint configuration moves on to the new voters alone.
-    let is_leaving_joint = raft.role == Role::Leader && raft.commit_index >= members.index;
+    let is_leaving_joint = raft.role == Role::Leader && raft.commit_index >= members.entry_index;
     if is_leaving_joint || !supporters.is_majority_of(joint.new) { joint.new } else { joint.old }
 }

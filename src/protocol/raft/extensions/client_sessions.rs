@@ -13,7 +13,7 @@ pub(crate) const NO_SERIAL: u64 = 0;
 
 /// The serial number to store in the entry of a request.
 pub(crate) fn serial(request: u64, world: &World) -> u64 {
-    if world.config.is(&SERIALS, "on") { request } else { NO_SERIAL }
+    if world.config.option_is(&SERIALS, "on") { request } else { NO_SERIAL }
 }
 
 impl Raft {
@@ -25,18 +25,21 @@ impl Raft {
         command: &Command,
         out: &mut Out,
     ) -> Option<StoreValue> {
-        if let Some((first_index, first_result)) = self.extensions.served.get(&entry.serial) {
+        if let Some((first_index, first_result)) =
+            self.extensions.executed_requests.get(&entry.request_number)
+        {
             let reason = out.because(&rules::SERIAL_KNOWN).with("command", command);
-            reason.with("number", entry.serial).with("index", index).with("first", *first_index);
+            reason.with("number", entry.request_number).with("index", index).with("first", *first_index);
             return first_result.clone();
         }
 
-        let rng = RandomSource { seed: out.world.config.seed, node: self.id, place: index };
+        let rng = RandomSource { seed: out.world.config.seed, node: self.id, command_index: index };
         let value = self.store.write(command, rng);
 
         // Without the option, no entry has a serial number, and no request is remembered.
-        if entry.serial != NO_SERIAL {
-            Arc::make_mut(&mut self.extensions.served).insert(entry.serial, (index, value.clone()));
+        if entry.request_number != NO_SERIAL {
+            Arc::make_mut(&mut self.extensions.executed_requests)
+                .insert(entry.request_number, (index, value.clone()));
         }
         value
     }

@@ -54,7 +54,7 @@ fn parse_list(list: &str, world: &World) -> Option<Configuration> {
 }
 
 pub(super) fn uses_joint_consensus(world: &World) -> bool {
-    world.config.is(&JOINT, "on")
+    world.config.option_is(&JOINT, "on")
 }
 
 /// Parses the two lists of the entry for C_old,new.

@@ -50,14 +50,14 @@ impl Raft {
         let command = joint_command(self.extensions.members.voters, &request.command);
         let entry = self.append_configuration(command, out);
 
-        let reason = out.because(&rules::ENTER_JOINT).looks_at(&ROLE).looked_at(&MEMBERS);
+        let reason = out.because(&rules::ENTER_JOINT).reading_new(&ROLE).reading_old(&MEMBERS);
         reason.with("index", entry.index);
         if let Some(joint) = self.extensions.members.joint {
-            reason.values.extend(joint.names());
+            reason.arguments.extend(joint.name_arguments());
         }
 
         // The request is accepted now, but the client gets its reply only for C_new.
-        out.settle(request.number, Some(entry));
+        out.resolve_request(request.number, Some(entry));
         self.extensions.members.in_progress = Some(request);
         self.extensions.members.unanswered_index = entry.index;
 
@@ -68,9 +68,11 @@ impl Raft {
     ///
     /// During a leadership transfer it waits, because the successor would lack the entry.
     pub(super) fn maybe_leave_joint(&mut self, out: &mut Out) -> bool {
-        let Members { joint: Some(joint), index, .. } = self.extensions.members else { return false };
+        let Members { joint: Some(joint), entry_index: index, .. } = self.extensions.members else {
+            return false;
+        };
         let is_early = self.commit_index < index;
-        if is_early && !out.world.breaks(&rules::LEAVE_JOINT_EARLY) {
+        if is_early && !out.world.has_bug(&rules::LEAVE_JOINT_EARLY) {
             return false;
         }
         let is_transferring = self.extensions.transfer.transferee.is_some();
@@ -86,14 +88,17 @@ impl Raft {
         };
         let entry = self.append_configuration(command, out);
 
-        let reason = out.because(&rules::LEAVE_JOINT).looks_at(&ROLE).with("members", joint.new);
-        reason.with("index", entry.index).has("joint_index", index, LOG.index(index)).looks_at(&COMMIT);
+        let reason = out.because(&rules::LEAVE_JOINT).reading_new(&ROLE).with("members", joint.new);
+        reason
+            .with("index", entry.index)
+            .with_new_value("joint_index", index, LOG.index(index))
+            .reading_new(&COMMIT);
         if is_early {
-            reason.broken(&rules::LEAVE_JOINT_EARLY);
+            reason.violated_by(&rules::LEAVE_JOINT_EARLY);
         }
 
         match request {
-            Some(request) => out.settle(request.number, Some(entry)),
+            Some(request) => out.resolve_request(request.number, Some(entry)),
             None => self.extensions.members.unanswered_index = entry.index,
         }
         self.replicate_configuration(out);
@@ -102,7 +107,7 @@ impl Raft {
 
     /// Whether no client gets a reply when the entry at this index is committed: it is C_old,new, or a C_new that
     /// completes the change of an earlier leader.
-    pub(crate) fn is_unanswered_change(&self, index: u64) -> bool {
+    pub(crate) fn is_change_without_reply(&self, index: u64) -> bool {
         index == self.extensions.members.unanswered_index
     }
 
@@ -110,15 +115,16 @@ impl Raft {
     /// up-to-date log. Otherwise a removed server would depose the leader at each of its timeouts. Returns whether
     /// it did.
     pub(crate) fn rejects_outsider(&self, from: NodeId, message: &Message, out: &mut Out) -> bool {
-        let Message::Vote(request) = message else { return false };
+        let Message::RequestVote(request) = message else { return false };
         let voters = self.extensions.members.voters;
-        let is_disruptive = !voters.contains(from) && request.term > self.term() && self.is_ahead_of(request);
+        let is_disruptive =
+            !voters.contains(from) && request.term > self.term() && self.has_newer_log_than(request);
         if !is_disruptive || !uses_joint_consensus(&out.world) {
             return false;
         }
 
-        let reason = out.because(&rules::OUTSIDE_CANDIDATE).has("members", voters, &MEMBERS);
-        reason.with("term", request.term).looks_at(LOG.end(self.last_index()));
+        let reason = out.because(&rules::OUTSIDE_CANDIDATE).with_new_value("members", voters, &MEMBERS);
+        reason.with("term", request.term).reading_new(LOG.last_and_next_item(self.last_index()));
         out.send(from, Message::LeaseReply(self.term(), request.term));
         true
     }

@@ -15,8 +15,8 @@ impl Raft {
     pub(crate) fn record_leader_contact(&mut self, leader: NodeId, out: &mut Out) {
         self.leader = Some(leader);
         out.arm(&ELECTION);
-        self.extensions.lease_active |= out.world.config.is(&LEASE, "on");
-        if out.world.config.is(&PREVOTE, "on") {
+        self.extensions.lease_active |= out.world.config.option_is(&LEASE, "on");
+        if out.world.config.option_is(&PREVOTE, "on") {
             self.extensions.heard_from_leader = true;
             self.extensions.prevotes = Default::default();
         }
@@ -33,7 +33,7 @@ impl Raft {
 
     /// Ends the contact when this server starts an election, which a leadership transfer can cause before its timer fires.
     /// Saved runs of the first format keep the contact.
-    pub(crate) fn leave_leader(&mut self, world: &World) {
+    pub(crate) fn end_contact_for_election(&mut self, world: &World) {
         if world.config.format >= RunFormat::V2 {
             self.expire_leader_contact();
         }

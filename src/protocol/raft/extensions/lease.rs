@@ -8,8 +8,8 @@
 
 use crate::model::{NodeId, TimeRange};
 use crate::protocol::World;
-use crate::protocol::raft::fields::{BOUND, ROLE};
-use crate::protocol::raft::{LEASE, Message, Out, Raft, TIMEOUTS, rules};
+use crate::protocol::raft::fields::{LEASE_ACTIVE, ROLE};
+use crate::protocol::raft::{ELECTION_TIMEOUTS, LEASE, Message, Out, Raft, rules};
 
 /// The lower end of the default range of election timeouts, in milliseconds.
 const DEFAULT_MIN_TIMEOUT_MS: u64 = 150;
@@ -30,19 +30,20 @@ impl SentRound {
 
 /// The shortest election timeout, which is also the length of a lease.
 fn min_election_timeout(world: &World) -> u64 {
-    world.config.span(&TIMEOUTS).map_or(DEFAULT_MIN_TIMEOUT_MS, |TimeRange(low, _)| low)
+    world.config.option_range(&ELECTION_TIMEOUTS).map_or(DEFAULT_MIN_TIMEOUT_MS, |TimeRange(low, _)| low)
 }
 
 impl Raft {
     /// Whether the lease is valid. It counts only once an entry of the leader's own term is committed.
     pub(crate) fn has_lease(&self, world: &World) -> bool {
-        let unexpired = world.config.is(&LEASE, "on") && world.now < self.extensions.rounds.lease_expiry;
+        let unexpired =
+            world.config.option_is(&LEASE, "on") && world.now < self.extensions.rounds.lease_expiry;
         unexpired && self.has_committed_own_term() && !self.extensions.transfer.may_be_elected
     }
 
     /// Records when a round of AppendEntries is sent.
     pub(crate) fn start_round(&mut self, world: &World) {
-        if !world.config.is(&LEASE, "on") {
+        if !world.config.option_is(&LEASE, "on") {
             return;
         }
 
@@ -69,14 +70,14 @@ impl Raft {
     /// Rejects a candidate, whatever its term, while a leader may hold a lease: this node is the leader, or it has
     /// heard from one or restarted since its election timer last fired. Returns whether it did.
     pub(crate) fn rejects_during_lease(&self, from: NodeId, message: &Message, out: &mut Out) -> bool {
-        let Message::Vote(request) = message else { return false };
+        let Message::RequestVote(request) = message else { return false };
         // A leader that asks for an election gives up its lease.
-        let is_transfer = request.called;
-        if is_transfer || !self.has_leader_contact() || !out.world.config.is(&LEASE, "on") {
+        let is_transfer = request.is_transfer;
+        if is_transfer || !self.has_leader_contact() || !out.world.config.option_is(&LEASE, "on") {
             return false;
         }
 
-        out.because(&rules::LEASE_HOLDS).looks_at(&ROLE).looks_at(&BOUND);
+        out.because(&rules::LEASE_HOLDS).reading_new(&ROLE).reading_new(&LEASE_ACTIVE);
         out.send(from, Message::LeaseReply(self.term(), request.term));
         true
     }

@@ -41,7 +41,7 @@ impl Raft {
     /// Whether the agreement of these servers is enough for this one to act.
     pub(crate) fn has_majority(&self, agreed: NodeSet, world: &World) -> bool {
         let mut sets = self.extensions.members.voter_sets();
-        sets.all(|voters| agreed.among(voters).len() >= Raft::majority_of(voters, world))
+        sets.all(|voters| agreed.intersection(voters).len() >= Raft::majority_of(voters, world))
     }
 
     /// The highest number that a majority has reached, given the number of each server, such as its matchIndex.
@@ -65,19 +65,19 @@ impl Raft {
 
     /// The size of a majority of these voters, unless an injected bug lowers it.
     fn majority_of(voters: NodeSet, world: &World) -> usize {
-        Raft::buggy_quorum(voters, world).unwrap_or(voters.majority())
+        Raft::buggy_quorum(voters, world).unwrap_or(voters.majority_size())
     }
 
     /// In a joint configuration, makes the last reason count the servers that have agreed in both sets of voters.
     pub(crate) fn explain_joint(&self, agreed: NodeSet, out: &mut Out) {
-        let Members { joint: Some(joint), index, .. } = self.extensions.members else { return };
-        let reason = out.reason();
+        let Members { joint: Some(joint), entry_index: index, .. } = self.extensions.members else { return };
+        let reason = out.last_reason();
         let Some((_, text)) = JOINT_TEXTS.iter().find(|(rule, _)| rule.name == reason.rule.name) else {
             return;
         };
 
-        reason.values.extend(joint.names());
-        reason.values.extend(joint.counts(agreed));
-        reason.with_text(text).looks_at(LOG.index(index));
+        reason.arguments.extend(joint.name_arguments());
+        reason.arguments.extend(joint.count_arguments(agreed));
+        reason.with_text(text).reading_new(LOG.index(index));
     }
 }

@@ -40,7 +40,7 @@ use crate::model::{
 };
 use crate::protocol::World;
 use crate::protocol::raft::fields::{LOG, MEMBERS, ROLE};
-use crate::protocol::raft::{ELECTION, JOINT, Out, Raft, Role, SIZE, WITNESSES, rules};
+use crate::protocol::raft::{ELECTION, INITIAL_MEMBERS, JOINT, Out, Raft, Role, WITNESSES, rules};
 
 mod change;
 
@@ -63,7 +63,7 @@ pub(crate) struct Members {
     /// The old and the new voters, if that configuration is a joint one.
     pub(crate) joint: Option<JointConfiguration>,
     /// The index of its entry; 0 for the first configuration.
-    pub(crate) index: u64,
+    pub(crate) entry_index: u64,
     /// The voters of the configuration before it.
     previous_voters: NodeSet,
     /// The changes that this leader has not begun yet, oldest first.
@@ -77,7 +77,7 @@ pub(crate) struct Members {
 impl Members {
     /// The size of the smallest quorum. In a joint configuration, not every set of this size is one.
     pub(crate) fn quorum(&self) -> usize {
-        self.joint.map_or(self.voters.majority(), |joint| joint.needed(NodeSet::default()))
+        self.joint.map_or(self.voters.majority_size(), |joint| joint.smallest_quorum_with(NodeSet::default()))
     }
 
     /// Forgets the requests of a leader that has stepped down. Their clients were told at that time.
@@ -90,15 +90,15 @@ impl Members {
 
 /// Sets the option `members` to the size of the cluster when the first change is requested, so that users need not set it.
 /// Saved runs of the first format need the option.
-pub(crate) fn switch_on(config: &mut Config, event: &Event) {
+pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     let is_change = match event {
         Event::Request(_, command) => lists_servers(command, config),
-        Event::Order(_, AdminCommand::Force(_)) => true,
+        Event::Admin(_, AdminCommand::ForceMembers(_)) => true,
         _ => false,
     };
-    if is_change && config.number(&SIZE).is_none() && config.format >= RunFormat::V2 {
+    if is_change && config.option_number(&INITIAL_MEMBERS).is_none() && config.format >= RunFormat::V2 {
         let cluster_size = config.nodes.to_string();
-        SIZE.set(config, &cluster_size);
+        INITIAL_MEMBERS.set(config, &cluster_size);
     }
 }
 
@@ -107,7 +107,7 @@ fn lists_servers(command: &str, config: &Config) -> bool {
     let command = normalize_command(command);
     let Some(list) = command.strip_prefix(PREFIX) else { return false };
 
-    let allows_joint = config.is(&JOINT, "on");
+    let allows_joint = config.option_is(&JOINT, "on");
     let mut members = list.split(|letter: char| letter == ',' || (allows_joint && letter == SEPARATOR));
     members.all(looks_like_server)
 }
@@ -120,12 +120,12 @@ fn looks_like_server(member: &str) -> bool {
 
 /// Whether a command is a configuration, and not one for the store.
 pub(crate) fn is_configuration(command: &str, world: &World) -> bool {
-    world.config.number(&SIZE).is_some() && parse_configuration(command, world).is_some()
+    world.config.option_number(&INITIAL_MEMBERS).is_some() && parse_configuration(command, world).is_some()
 }
 
 /// Whether a server is a witness. With `witnesses=N`, the last N servers are.
 pub(crate) fn is_witness(id: NodeId, world: &World) -> bool {
-    let witnesses = world.config.number(&WITNESSES).unwrap_or(0);
+    let witnesses = world.config.option_number(&WITNESSES).unwrap_or(0);
     let later_servers = u64::from(world.config.nodes - id.number());
     later_servers < witnesses
 }
@@ -141,7 +141,7 @@ fn configuration_in(entry: &Entry, world: &World) -> Option<Configuration> {
 
 /// The configuration before any change, in which the first `size` servers vote.
 fn initial_configuration(size: usize, world: &World) -> Configuration {
-    Configuration { voters: world.config.all().take(size).collect(), ..Configuration::default() }
+    Configuration { voters: world.config.node_ids().take(size).collect(), ..Configuration::default() }
 }
 
 impl Raft {
@@ -154,14 +154,14 @@ impl Raft {
     }
 
     /// All other servers that vote.
-    pub(crate) fn voters(&self) -> impl Iterator<Item = NodeId> + use<> {
+    pub(crate) fn other_voters(&self) -> impl Iterator<Item = NodeId> + use<> {
         let mut voters = self.extensions.members.voters;
         voters.remove(self.id);
         voters.iter()
     }
 
     /// The servers known to have this leader's whole log; `None` until it has appended an entry of its term.
-    pub(crate) fn holders(&self) -> Option<NodeSet> {
+    pub(crate) fn up_to_date_servers(&self) -> Option<NodeSet> {
         if self.role != Role::Leader || self.disk.log.last_term() != self.term() {
             return None;
         }
@@ -179,19 +179,19 @@ impl Raft {
         members.voters = newest.voters;
         members.learners = newest.learners;
         members.joint = newest.joint;
-        members.index = index;
+        members.entry_index = index;
         members.previous_voters = previous.voters;
     }
 
     /// The newest configuration up to an index, with the index of its entry.
     pub(crate) fn configuration_at(&self, index: u64, world: &World) -> (u64, Configuration) {
         // Without the option, all servers vote, and that never changes.
-        let Some(initial_size) = world.config.number(&SIZE) else {
+        let Some(initial_size) = world.config.option_number(&INITIAL_MEMBERS) else {
             return (0, initial_configuration(usize::from(world.config.nodes), world));
         };
 
         let log = self.disk.log.up_to(index);
-        let entry_index = log.last(|entry| configuration_in(entry, world).is_some());
+        let entry_index = log.last_index_where(|entry| configuration_in(entry, world).is_some());
         if entry_index > self.disk.snapshot_index()
             && let Some(configuration) =
                 log.entry(entry_index).and_then(|entry| configuration_in(entry, world))
@@ -208,7 +208,7 @@ impl Raft {
 
     /// Runs at the end of each step: adopts the newest configuration, and acts on it.
     pub(crate) fn update_membership(&mut self, out: &mut Out) {
-        if out.world.config.number(&SIZE).is_none() {
+        if out.world.config.option_number(&INITIAL_MEMBERS).is_none() {
             return;
         }
         self.reload_configuration(&out.world);
@@ -234,7 +234,7 @@ impl Raft {
         }
 
         // The timer still ends the contact with a leader, and it shows that a witness is waiting.
-        let is_waiting_witness = self.extensions.witness && (!is_first_format || self.may_be_member());
+        let is_waiting_witness = self.extensions.is_witness && (!is_first_format || self.may_be_member());
         if !is_waiting_witness && !self.has_leader_contact() {
             out.disarm(&ELECTION);
         }
@@ -242,39 +242,44 @@ impl Raft {
 
     /// The election timer of a server that cannot campaign fired: candidates may get its vote again.
     pub(crate) fn on_nonvoter_timeout(&mut self, out: &mut Out) {
-        if self.extensions.witness {
+        if self.extensions.is_witness {
             out.because(&rules::WITNESS_WAITS);
             out.arm(&ELECTION);
         } else {
-            out.because(&rules::LEADER_SILENT).has("members", self.extensions.members.voters, &MEMBERS);
+            out.because(&rules::LEADER_SILENT).with_new_value(
+                "members",
+                self.extensions.members.voters,
+                &MEMBERS,
+            );
         }
     }
 
     /// Whether it may be a candidate.
     pub(crate) fn can_campaign(&self) -> bool {
-        !self.extensions.witness && self.may_be_member()
+        !self.extensions.is_witness && self.may_be_member()
     }
 
     /// Whether it is a member, or was one before a change that may be undone.
     fn may_be_member(&self) -> bool {
-        let Members { voters, index, previous_voters, .. } = self.extensions.members;
+        let Members { voters, entry_index: index, previous_voters, .. } = self.extensions.members;
         let was_member = previous_voters.contains(self.id) && self.commit_index < index;
         voters.contains(self.id) || was_member
     }
 
     /// Whether an answer comes from a server that was removed, which receives no more messages.
     pub(crate) fn is_from_removed_peer(&self, from: NodeId, out: &mut Out) -> bool {
-        let Members { voters, index, .. } = self.extensions.members;
+        let Members { voters, entry_index: index, .. } = self.extensions.members;
         let removed = self.role == Role::Leader && !self.peers().any(|peer| peer == from);
         if removed {
-            let reason = out.because(&rules::REMOVED).looks_at(&ROLE).has("members", voters, &MEMBERS);
-            reason.looks_at(LOG.index(index));
+            let reason =
+                out.because(&rules::REMOVED).reading_new(&ROLE).with_new_value("members", voters, &MEMBERS);
+            reason.reading_new(LOG.index(index));
         }
         removed
     }
 
     /// Appends a configuration to the log of a server that is down, as a leader would have done.
-    pub(crate) fn force(&mut self, members: NodeSet, out: &mut Out) -> Result<(), UiText> {
+    pub(crate) fn force_configuration(&mut self, members: NodeSet, out: &mut Out) -> Result<(), UiText> {
         let previous_voters = self.extensions.members.voters;
         // An entry needs a term, even on a new disk.
         self.disk.current_term = self.term().max(1);
@@ -283,7 +288,11 @@ impl Raft {
         self.reload_configuration(&out.world);
 
         let reason = out.because(&rules::FORCE_MEMBERS).with("members", members);
-        reason.had("before", previous_voters, &MEMBERS).has("index", index, LOG.index(index));
+        reason.with_old_value("before", previous_voters, &MEMBERS).with_new_value(
+            "index",
+            index,
+            LOG.index(index),
+        );
         reason.with("quorum", self.extensions.members.quorum());
         Ok(())
     }

@@ -7,7 +7,7 @@ use crate::protocol::raft::{LEADER_NOOP, Out, Raft, Role, rules};
 impl Raft {
     /// With `leader_noop=on`, a leader appends the no-op as soon as it is elected.
     pub(crate) fn append_initial_noop(&mut self, out: &mut Out) {
-        if out.world.config.is(&LEADER_NOOP, "on") {
+        if out.world.config.option_is(&LEADER_NOOP, "on") {
             self.append_noop(out);
             self.advance_commit(out);
         }

@@ -11,7 +11,7 @@
 
 use crate::model::NodeId;
 use crate::model::config::RunFormat;
-use crate::protocol::raft::fields::{BOUND, HEARS, LEADER, LOG, PREVOTES, ROLE, TERM};
+use crate::protocol::raft::fields::{HEARD_FROM_LEADER, LEADER, LEASE_ACTIVE, LOG, PREVOTES, ROLE, TERM};
 use crate::protocol::raft::message::{Message, RequestVote};
 use crate::protocol::raft::{ELECTION, Out, Raft, Role, rules};
 
@@ -30,8 +30,8 @@ impl Raft {
 
         let request = self.vote_request(self.term() + 1);
         let reason = out.because(&rules::ASK_FIRST).with("term", request.term);
-        reason.looks_at(&TERM).looks_at(LOG.index(request.last_log_index));
-        out.send_each(self.voters(), &Message::Prevote(request, self.disk.prevote_seq));
+        reason.reading_new(&TERM).reading_new(LOG.index(request.last_log_index));
+        out.send_each(self.other_voters(), &Message::Prevote(request, self.disk.prevote_seq));
         self.campaign_if_prevote_won(out);
     }
 
@@ -42,17 +42,25 @@ impl Raft {
         // In saved runs of the first format, a lease does not prevent a pre-vote.
         let is_leased = self.extensions.lease_active && out.world.config.format >= RunFormat::V2;
         let has_leader = self.role == Role::Leader || self.extensions.heard_from_leader || is_leased;
-        let would_vote = !has_leader && !self.is_ahead_of(request);
+        let would_vote = !has_leader && !self.has_newer_log_than(request);
 
         if self.role == Role::Leader {
-            out.because(&rules::LEADS_ITSELF).looks_at(&ROLE).has("term", term, &TERM);
+            out.because(&rules::LEADS_ITSELF).reading_new(&ROLE).with_new_value("term", term, &TERM);
         } else if self.extensions.heard_from_leader {
-            out.because(&rules::HEARS_LEADER).looks_at(&HEARS).has("leader", self.leader, &LEADER);
+            out.because(&rules::HEARS_LEADER).reading_new(&HEARD_FROM_LEADER).with_new_value(
+                "leader",
+                self.leader,
+                &LEADER,
+            );
         } else if is_leased {
-            out.because(&rules::LEASE_HOLDS).looks_at(&BOUND);
+            out.because(&rules::LEASE_HOLDS).reading_new(&LEASE_ACTIVE);
         } else {
             let reason = out.because(if would_vote { &rules::WOULD_VOTE } else { &rules::WOULD_REFUSE });
-            reason.looks_at(&HEARS).has("own_index", own_index, LOG.index(own_index));
+            reason.reading_new(&HEARD_FROM_LEADER).with_new_value(
+                "own_index",
+                own_index,
+                LOG.index(own_index),
+            );
             reason.with("own_term", self.disk.log.last_term());
             reason.with("last_index", request.last_log_index).with("last_term", request.last_log_term);
         }
@@ -63,7 +71,10 @@ impl Raft {
     /// Counts a pre-vote. The voter's term may be lower than this node's, because PreVote does not change terms.
     pub(crate) fn handle_prevote_reply(&mut self, from: NodeId, granted: bool, seq: u64, out: &mut Out) {
         if !self.is_prevoting() || seq != self.disk.prevote_seq {
-            out.because(&rules::ASKS_NO_MORE).looks_at(&ROLE).looks_at(&PREVOTES).with("term", self.term());
+            out.because(&rules::ASKS_NO_MORE)
+                .reading_new(&ROLE)
+                .reading_new(&PREVOTES)
+                .with("term", self.term());
             return;
         }
         if granted {
@@ -74,12 +85,12 @@ impl Raft {
 
     /// Starts the real election once a majority would vote for this server.
     fn campaign_if_prevote_won(&mut self, out: &mut Out) {
-        let votes = self.extensions.prevotes.among(self.extensions.members.voters);
+        let votes = self.extensions.prevotes.intersection(self.extensions.members.voters);
         let quorum = self.quorum(&out.world);
         let won = self.has_majority(votes, &out.world);
 
         let reason = out.because(if won { &rules::ENOUGH_WOULD_VOTE } else { &rules::TOO_FEW_WOULD_VOTE });
-        reason.has("votes", votes, &PREVOTES).with("count", votes.len()).with("quorum", quorum);
+        reason.with_new_value("votes", votes, &PREVOTES).with("count", votes.len()).with("quorum", quorum);
         self.explain_joint(votes, out);
         if won {
             self.start_election(false, out);

@@ -55,7 +55,7 @@ impl Raft {
             return;
         }
 
-        out.take(Ticket::default());
+        out.accept_request(Ticket::default());
         match mode {
             "local" | "leader" => self.answer(&rules::READ_AT_ONCE, key, request, out),
             "lease" if self.has_lease(&out.world) => self.answer(&rules::READ_BY_LEASE, key, request, out),
@@ -68,10 +68,10 @@ impl Raft {
     /// Appends a read as an entry, which is answered when it is applied.
     fn read_through_log(&mut self, key: Command, request: u64, out: &mut Out) {
         let Ticket { index, .. } = self.append_to_log(Some(format!("read {key}").into()), NO_SERIAL, out);
-        out.because(&rules::READ_AS_ENTRY).looks_at(&ROLE).with("key", &key).with("index", index);
+        out.because(&rules::READ_AS_ENTRY).reading_new(&ROLE).with("key", &key).with("index", index);
 
         let read = PendingRead { request, key, index: Some(index), round: NO_ROUND };
-        self.extensions.rounds.pending.push(read);
+        self.extensions.rounds.pending_reads.push(read);
         self.broadcast_entries(out);
         self.advance_commit(out);
     }
@@ -79,7 +79,7 @@ impl Raft {
     /// ReadIndex: the read waits until a majority has answered a new round.
     fn read_with_index(&mut self, key: Command, request: u64, out: &mut Out) {
         // `leader-local-read` skips the round. In older saved runs, it does not wait for the leader's first commit either.
-        let skips_round = out.world.breaks(&rules::LEADER_LOCAL_READ)
+        let skips_round = out.world.has_bug(&rules::LEADER_LOCAL_READ)
             && (self.has_committed_own_term() || out.world.config.format < RunFormat::V4);
         if skips_round {
             return self.answer_unconfirmed(key, request, out);
@@ -87,19 +87,22 @@ impl Raft {
 
         let index = self.start_read_index(&key, out);
         let read = PendingRead { request, key, index, round: self.extensions.rounds.last };
-        self.extensions.rounds.pending.push(read);
+        self.extensions.rounds.pending_reads.push(read);
     }
 
     /// Notes the commit index and sends a round; `None` before an entry of the leader's own term is committed.
     fn start_read_index(&mut self, key: &Command, out: &mut Out) -> Option<u64> {
         let commit = self.commit_index;
         if !self.has_committed_own_term() {
-            let reason = out.because(&rules::READ_WAITS).looks_at(&ROLE).with("key", key);
-            reason.with("term", self.term()).has("commit", commit, &COMMIT);
+            let reason = out.because(&rules::READ_WAITS).reading_new(&ROLE).with("key", key);
+            reason.with("term", self.term()).with_new_value("commit", commit, &COMMIT);
             return None;
         }
 
-        out.because(&rules::READ_ASKS).looks_at(&ROLE).with("key", key).has("commit", commit, &COMMIT);
+        out.because(&rules::READ_ASKS)
+            .reading_new(&ROLE)
+            .with("key", key)
+            .with_new_value("commit", commit, &COMMIT);
         self.extensions.rounds.last += 1;
         self.broadcast_entries(out);
         Some(commit)
@@ -107,7 +110,7 @@ impl Raft {
 
     /// Whether a read is waiting for an entry of the leader's own term to be committed.
     pub(crate) fn read_needs_noop(&self) -> bool {
-        self.extensions.rounds.pending.iter().any(|read| read.index.is_none())
+        self.extensions.rounds.pending_reads.iter().any(|read| read.index.is_none())
     }
 
     /// Whether an entry of the leader's own term is committed: before that, it does not know all committed entries.
@@ -117,7 +120,7 @@ impl Raft {
 
     /// Removes and returns the read that this leader has appended at an index, if there is one.
     pub(crate) fn take_logged_read(&mut self, index: u64) -> Option<PendingRead> {
-        let pending = &mut self.extensions.rounds.pending;
+        let pending = &mut self.extensions.rounds.pending_reads;
         let position = pending.iter().position(|read| read.is_logged_at(index))?;
         Some(pending.remove(position))
     }
@@ -130,15 +133,15 @@ impl Raft {
     /// Answers every read whose round a majority has answered. Its index has then been applied, because entries are
     /// applied as soon as they are committed.
     pub(crate) fn answer_reads(&mut self, out: &mut Out) {
-        if self.role != Role::Leader || self.extensions.rounds.pending.is_empty() {
+        if self.role != Role::Leader || self.extensions.rounds.pending_reads.is_empty() {
             return;
         }
 
         let world = out.world;
-        let skips_round = world.breaks(&rules::LEADER_LOCAL_READ) && world.config.format >= RunFormat::V4;
+        let skips_round = world.has_bug(&rules::LEADER_LOCAL_READ) && world.config.format >= RunFormat::V4;
         let mut confirmed = self.confirmed_round(&world);
 
-        for mut read in std::mem::take(&mut self.extensions.rounds.pending) {
+        for mut read in std::mem::take(&mut self.extensions.rounds.pending_reads) {
             // 1. A read that was waiting for the leader's first commit can start its round now.
             let may_start = read.index.is_none() && self.has_committed_own_term();
             if may_start && skips_round {
@@ -158,7 +161,7 @@ impl Raft {
             if read.is_confirmed(confirmed) {
                 self.answer(&rules::READ_AFTER_ROUND, read.key, read.request, out);
             } else {
-                self.extensions.rounds.pending.push(read);
+                self.extensions.rounds.pending_reads.push(read);
             }
         }
     }
@@ -166,18 +169,18 @@ impl Raft {
     /// Answers a read from this server's state machine, and gives `rule` as the reason.
     fn answer(&self, rule: &'static Rule, key: Command, request: u64, out: &mut Out) {
         let result = ReadResult::of(&key, &self.store, &self.applied);
-        let value = result.held.clone();
-        let version = result.version;
-        out.answer(request, result);
+        let value = result.value.clone();
+        let last_write_index = result.last_write_index;
+        out.reply_to_read(request, result);
 
-        let reason = out.because(rule).looks_at(&STORE).with("key", key).with("value", value);
-        reason.has("commit", self.commit_index, &COMMIT).looks_at(LOG.index(version));
+        let reason = out.because(rule).reading_new(&STORE).with("key", key).with("value", value);
+        reason.with_new_value("commit", self.commit_index, &COMMIT).reading_new(LOG.index(last_write_index));
     }
 
     /// `leader-local-read`: answers without a round of heartbeats.
     fn answer_unconfirmed(&self, key: Command, request: u64, out: &mut Out) {
         self.answer(&rules::READ_AFTER_ROUND, key, request, out);
-        out.reason().broken(&rules::LEADER_LOCAL_READ);
+        out.last_reason().violated_by(&rules::LEADER_LOCAL_READ);
     }
 
     /// The last round that a majority has answered, including the leader.

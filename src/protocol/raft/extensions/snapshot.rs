@@ -38,7 +38,7 @@ impl Raft {
     pub(crate) fn compact(&mut self, out: &mut Out) -> Result<(), UiText> {
         let index = self.applied.last_index();
         if index <= self.disk.snapshot_index() {
-            out.because(&rules::NOTHING_APPLIED).has("commit", self.commit_index, &COMMIT);
+            out.because(&rules::NOTHING_APPLIED).with_new_value("commit", self.commit_index, &COMMIT);
             return Ok(());
         }
 
@@ -48,11 +48,11 @@ impl Raft {
             log: self.applied.clone(),
             members,
             store: self.store.clone(),
-            served: self.extensions.served.clone(),
+            executed_requests: self.extensions.executed_requests.clone(),
         };
 
         let reason = out.because(&rules::COMPACT).with("range", range).with("store", self.store.clone());
-        reason.with("index", index).with("term", snapshot.log.last_term()).looks_at(&COMMIT);
+        reason.with("index", index).with("term", snapshot.log.last_term()).reading_new(&COMMIT);
         self.disk.snapshot = Some(Arc::new(snapshot));
         out.persist(&self.disk);
         Ok(())
@@ -67,12 +67,13 @@ impl Raft {
         }
         let Some(snapshot) = self.disk.snapshot.clone() else { return false };
 
-        let reason = out.because(&rules::SEND_SNAPSHOT).looks_at(&ROLE).with("peer", peer).with("next", next);
-        reason.has("index", index, &SNAPSHOT);
+        let reason =
+            out.because(&rules::SEND_SNAPSHOT).reading_new(&ROLE).with("peer", peer).with("next", next);
+        reason.with_new_value("index", index, &SNAPSHOT);
 
         self.sent_index.set(peer, self.sent_index.get(peer).max(index));
         let request = InstallSnapshot { term: self.term(), snapshot, round: self.extensions.rounds.last };
-        out.send(peer, Message::Install(request));
+        out.send(peer, Message::InstallSnapshot(request));
         true
     }
 
@@ -88,7 +89,11 @@ impl Raft {
 
         let index = request.snapshot.log.last_index();
         if index <= self.commit_index {
-            out.because(&rules::OLD_SNAPSHOT).with("index", index).has("commit", self.commit_index, &COMMIT);
+            out.because(&rules::OLD_SNAPSHOT).with("index", index).with_new_value(
+                "commit",
+                self.commit_index,
+                &COMMIT,
+            );
         } else {
             self.install_snapshot(&request.snapshot, out);
         }
@@ -103,7 +108,7 @@ impl Raft {
 
         let old_last = self.last_index();
         let reason = out.because(if has_last_entry { &rules::SNAPSHOT_FITS } else { &rules::TAKE_SNAPSHOT });
-        reason.with("index", index).with("term", term).had("last", old_last, LOG.index(old_last));
+        reason.with("index", index).with("term", term).with_old_value("last", old_last, LOG.index(old_last));
         reason.with("store", snapshot.store.clone());
 
         if !has_last_entry {
@@ -119,8 +124,8 @@ impl Raft {
         let Some(snapshot) = self.disk.snapshot.clone() else { return };
         self.commit_index = snapshot.log.last_index();
         self.applied = snapshot.log.clone();
-        self.extensions.served = snapshot.served.clone();
-        if !self.extensions.witness {
+        self.extensions.executed_requests = snapshot.executed_requests.clone();
+        if !self.extensions.is_witness {
             self.store = snapshot.store.clone();
         }
     }
@@ -150,7 +155,9 @@ impl Raft {
         out: &mut Out,
     ) -> Option<AppendEntries> {
         let index = self.disk.snapshot_index();
-        out.because(&rules::COVERED).with("prev", request.prev_log_index()).has("index", index, &SNAPSHOT);
+        out.because(&rules::COVERED)
+            .with("prev", request.prev_log_index())
+            .with_new_value("index", index, &SNAPSHOT);
         if request.entries.last_index() <= index {
             return None;
         }

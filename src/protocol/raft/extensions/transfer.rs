@@ -9,7 +9,7 @@
 use super::membership;
 use crate::model::config::RunFormat;
 use crate::model::{Command, NodeId, UiText};
-use crate::protocol::raft::fields::{HEIR, LOG, MATCH, MEMBERS, ROLE};
+use crate::protocol::raft::fields::{LOG, MATCH, MEMBERS, ROLE, TRANSFEREE};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{ELECTION, Out, Raft, Role, rules};
 
@@ -26,7 +26,7 @@ pub(crate) struct Transfer {
 
 impl Raft {
     /// Starts to hand the leadership over to another voter.
-    pub(crate) fn transfer(&mut self, transferee: NodeId, out: &mut Out) -> Result<(), UiText> {
+    pub(crate) fn start_transfer(&mut self, transferee: NodeId, out: &mut Out) -> Result<(), UiText> {
         let is_eligible = transferee != self.id
             && self.extensions.members.voters.contains(transferee)
             && !membership::is_witness(transferee, &out.world);
@@ -43,9 +43,9 @@ impl Raft {
         let has_handed_over = self.maybe_send_timeout_now(transferee, out);
         if !has_handed_over {
             let last = self.last_index();
-            let reason = out.because(&rules::BRING_UP_TO_DATE).looks_at(&ROLE).with("heir", transferee);
-            reason.has("known", self.match_index.get(transferee), MATCH.node(transferee));
-            reason.has("last", last, LOG.index(last));
+            let reason = out.because(&rules::BRING_UP_TO_DATE).reading_new(&ROLE).with("heir", transferee);
+            reason.with_new_value("known", self.match_index.get(transferee), MATCH.node(transferee));
+            reason.with_new_value("last", last, LOG.index(last));
             self.send_entries(transferee, out);
         }
         Ok(())
@@ -55,9 +55,9 @@ impl Raft {
     pub(crate) fn rejects_during_transfer(&self, command: &Command, out: &mut Out) -> bool {
         let Some(transferee) = self.extensions.transfer.transferee else { return false };
 
-        let reason = out.because(&rules::HANDING_OVER).looks_at(&ROLE).with("command", command);
-        reason.has("heir", transferee, &HEIR);
-        !out.breaks(&rules::TRANSFER_KEEPS_SERVING)
+        let reason = out.because(&rules::HANDING_OVER).reading_new(&ROLE).with("command", command);
+        reason.with_new_value("heir", transferee, &TRANSFEREE);
+        !out.has_bug(&rules::TRANSFER_KEEPS_SERVING)
     }
 
     /// Sends TimeoutNow once the successor is known to have the whole log. Returns whether it did.
@@ -69,8 +69,8 @@ impl Raft {
             return false;
         }
 
-        let reason = out.because(&rules::HAND_OVER).looks_at(&ROLE).with("heir", to);
-        reason.has("last", last, MATCH.node(to)).with("term", self.term());
+        let reason = out.because(&rules::HAND_OVER).reading_new(&ROLE).with("heir", to);
+        reason.with_new_value("last", last, MATCH.node(to)).with("term", self.term());
 
         self.extensions.transfer =
             Transfer { transferee: Some(to), timeout_now_sent: true, may_be_elected: true };
@@ -81,7 +81,7 @@ impl Raft {
     /// Gives up a transfer that has taken a whole election timeout. A leader runs that timer only during a transfer.
     pub(crate) fn abort_transfer(&mut self, out: &mut Out) {
         let transferee = self.extensions.transfer.transferee.take();
-        self.explain_term(&rules::GIVE_UP_TRANSFER, out).had("heir", transferee, &HEIR);
+        self.explain_with_term(&rules::GIVE_UP_TRANSFER, out).with_old_value("heir", transferee, &TRANSFEREE);
     }
 
     /// TimeoutNow: starts an election at once, without PreVote.
@@ -89,7 +89,11 @@ impl Raft {
         if term < self.term() {
             self.explain_stale(&rules::CALLED_LATE, term, out);
         } else if !self.can_campaign() && out.world.config.format >= RunFormat::V2 {
-            out.because(&rules::CALLED_IN_VAIN).has("members", self.extensions.members.voters, &MEMBERS);
+            out.because(&rules::CALLED_IN_VAIN).with_new_value(
+                "members",
+                self.extensions.members.voters,
+                &MEMBERS,
+            );
         } else {
             self.start_election(true, out);
         }

@@ -2,7 +2,7 @@
 //! and their rounds are shown as stuck.
 
 use super::Fates;
-use crate::model::overview::{Grid, Observation, Overview, Round, RoundKind, RoundState, Tone};
+use crate::model::overview::{Grid, Observation, Overview, RoundKind, RoundState, Tone, TrackedRound};
 use crate::model::{NodeSet, Ticket, UiText};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::explain::safety_history::committed_log;
@@ -23,7 +23,7 @@ impl Fates<'_> {
 
 fn mark_doomed_entries(grid: &mut Grid, fates: &Fates<'_>) {
     let mut nodes = NodeSet::default();
-    for node in fates.facts.config.all() {
+    for node in fates.facts.config.node_ids() {
         let Some(first_doomed) = fates.doomed_from(node) else { continue };
         nodes.insert(node);
 
@@ -38,14 +38,14 @@ fn mark_doomed_entries(grid: &mut Grid, fates: &Fates<'_>) {
     let holders = || rafts(fates.facts).filter(|raft| nodes.contains(raft.id));
     if let Some(index) = holders().map(|raft| raft.last_index()).max() {
         let longest = holders().filter(|raft| raft.last_index() == index).map(|raft| raft.id).collect();
-        grid.observations.push(Observation::fate("observed.doomed", Tone::Bad, longest, index));
+        grid.observations.push(Observation::of_entry_fate("observed.doomed", Tone::Bad, longest, index));
     }
 }
 
 /// Says of a log's last entry that it may still commit, if no leader is replicating it.
 fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
     // During a repair, the attention belongs to its marks.
-    if grid.columns.iter().any(|column| !column.next.is_empty()) {
+    if grid.columns.iter().any(|column| !column.next_index_of.is_empty()) {
         return;
     }
 
@@ -53,11 +53,11 @@ fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
     let committed = committed_log(facts.safety());
     for log in rafts(facts).map(|raft| &raft.disk.log) {
         let index = log.last_index();
-        if committed.common(log) == index {
+        if committed.common_prefix_len(log) == index {
             continue;
         }
 
-        let holders = || rafts(facts).filter(|raft| raft.disk.log.common(log) == index);
+        let holders = || rafts(facts).filter(|raft| raft.disk.log.common_prefix_len(log) == index);
         let nodes: NodeSet = holders().map(|raft| raft.id).collect();
         let is_continued = holders().any(|raft| raft.last_index() > index);
         let has_leader = facts.newest_leader().is_some_and(|leader| nodes.contains(leader.id));
@@ -65,7 +65,7 @@ fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
             continue;
         }
 
-        let fate = Observation::fate("observed.may-commit", Tone::Pending, nodes, index);
+        let fate = Observation::of_entry_fate("observed.may-commit", Tone::Pending, nodes, index);
         let entry = Ticket { epoch: log.last_term(), index };
         if !grid.observations.contains(&fate) && fates.entries.can_commit(entry) == Some(true) {
             grid.observations.push(fate);
@@ -74,13 +74,13 @@ fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
 }
 
 /// A stale leader continues replicating a doomed entry, but the tracker must not say that one more copy would do.
-fn stop_doomed_rounds(rounds: &mut [Round], fates: &Fates<'_>) {
+fn stop_doomed_rounds(rounds: &mut [TrackedRound], fates: &Fates<'_>) {
     for round in rounds {
-        let RoundKind::Entry(index) = round.kind else { continue };
-        let Some(first_doomed) = round.node.and_then(|node| fates.doomed_from(node)) else { continue };
+        let RoundKind::ReplicateEntry(index) = round.kind else { continue };
+        let Some(first_doomed) = round.owner.and_then(|node| fates.doomed_from(node)) else { continue };
         if index >= first_doomed && round.state == RoundState::Running {
-            let sentence = UiText::plain("round.doomed").with("node", round.node).with("index", index);
-            *round = round.clone().stopped("fate.never-commits", sentence);
+            let sentence = UiText::plain("round.doomed").with("node", round.owner).with("index", index);
+            *round = round.clone().stuck_with_sentence("fate.never-commits", sentence);
         }
     }
 }

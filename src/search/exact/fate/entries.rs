@@ -6,11 +6,13 @@
 //! the present logs, and the [search over logs](LogSearch) decides the rest.
 
 use super::Fate;
-use crate::model::{Answer, AnyEnvelope, Attempt, Datum, Facts, Log, NodeFacts, NodeId, Request, Ticket};
+use crate::model::{
+    AnyEnvelope, Attempt, Datum, Facts, Log, NodeFacts, NodeId, Request, RequestStatus, Ticket,
+};
 use crate::protocol::passive::Passive;
 use crate::protocol::raft::explain::overview::observations::is_electable;
 use crate::protocol::raft::explain::safety_history::committed_log;
-use crate::protocol::raft::{Raft, is_change, terms};
+use crate::protocol::raft::{Raft, is_change, raft_record};
 use crate::search::exact::log_search::LogSearch;
 use crate::search::exact::raft_senders::senders;
 use crate::search::exact::raft_state::{has_fixed_members, is_newest_term_taken, logs_of, rafts};
@@ -57,8 +59,8 @@ impl<'a> EntryFates<'a> {
 
     /// The first index from which no entry of a node's log can ever commit.
     pub fn doomed_from(&self, node: NodeId) -> Option<u64> {
-        let log = &self.facts.node(node)?.of::<Raft>().disk.log;
-        let first_uncommitted = log.common(committed_log(self.facts.safety())) + 1;
+        let log = &self.facts.node(node)?.state_as::<Raft>().disk.log;
+        let first_uncommitted = log.common_prefix_len(committed_log(self.facts.safety())) + 1;
         if first_uncommitted > log.last_index() || !self.is_doomed(log, log.last_index()) {
             return None;
         }
@@ -137,7 +139,7 @@ fn has_request(log: &Log, request: &Request, entry: Ticket) -> bool {
 pub(super) fn node_has_request(node: &NodeFacts, request: &Request, entry: Ticket) -> bool {
     match node.any_state().downcast_ref::<Passive>() {
         Some(server) => has_request(server.writes(), request, entry),
-        None => has_request(&node.of::<Raft>().disk.log, request, entry),
+        None => has_request(&node.state_as::<Raft>().disk.log, request, entry),
     }
 }
 
@@ -177,12 +179,12 @@ fn carries_entry(message: &dyn AnyEnvelope, request: &Request, entry: Ticket) ->
 /// The fate of a write whose client will get no reply, if the primary has it.
 pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) -> Option<Fate> {
     let primary = facts.newest_leader()?;
-    let gets_no_reply = matches!(attempt.answer, Answer::Unknown);
+    let gets_no_reply = matches!(attempt.status, RequestStatus::Unknown);
     if !gets_no_reply || !node_has_request(primary, request, attempt.ticket) {
         return None;
     }
 
     // A primary that confirms a write commits all before it.
-    let is_committed = contains(&terms(facts.safety()).committed, attempt.ticket);
+    let is_committed = contains(&raft_record(facts.safety()).longest_applied, attempt.ticket);
     Some(if is_committed { Fate::Committed } else { Fate::HeldBy(primary.id) })
 }

@@ -13,7 +13,7 @@ const RECENT_REQUESTS: usize = 8;
 impl Fates<'_> {
     /// The confirmed writes that are lost, however old they are, and then the recent requests that have failed.
     pub(super) fn losses(&self) -> Vec<Observation> {
-        let requests = || self.facts.clients.newest().map(|(_, request)| request);
+        let requests = || self.facts.clients.newest_first().map(|(_, request)| request);
 
         let mut losses = Vec::new();
         if !self.is_predictable {
@@ -26,7 +26,7 @@ impl Fates<'_> {
 
     fn broken_confirmation(&self, request: &Request) -> Option<Observation> {
         // In Paxos, a client may be told another value than its own.
-        let confirmed = &request.reply()?.done.command;
+        let confirmed = &request.reply()?.result.command;
         let text = match self.of(request, &request.last_attempt(), false)? {
             Fate::Lost => return Some(lost_write("observed.lost".into(), request)),
             Fate::MissingAt(node) => UiText::plain("observed.missing").with("node", node),
@@ -42,7 +42,7 @@ impl Fates<'_> {
     fn vanished_write(&self, request: &Request) -> Option<Observation> {
         let has_log = runs_protocol::<Raft>(self.facts) || runs_protocol::<MultiPaxos>(self.facts);
         // An earlier attempt may have succeeded.
-        if !has_log || !request.earlier.is_empty() {
+        if !has_log || !request.earlier_attempts.is_empty() {
             return None;
         }
 
@@ -63,13 +63,13 @@ impl Fates<'_> {
 }
 
 fn stale_read(request: &Request) -> Option<Observation> {
-    let value = request.reply().filter(|_| request.stale)?.done.held.clone();
+    let value = request.reply().filter(|_| request.is_stale_read)?.result.value.clone();
     let key = if value == Datum::Nothing { "observed.empty-read" } else { "observed.stale-read" };
     Some(loss(UiText::plain(key).with("node", request.node).with("value", value), &request.command))
 }
 
 fn lost_write(text: UiText, request: &Request) -> Observation {
-    let command = request.reply().map_or(&request.command, |reply| &reply.done.command);
+    let command = request.reply().map_or(&request.command, |reply| &reply.result.command);
     let entry = LostEntry {
         index: request.ticket.index,
         text: Tile::entry_text(Some(command)),
@@ -85,10 +85,10 @@ fn loss(text: UiText, command: &str) -> Observation {
         tone: Tone::Bad,
         nodes: NodeSet::default(),
         position: None,
-        fallback: None,
-        is_overlap: false,
-        has_pointers: false,
+        short_text: None,
+        is_quorum_overlap: false,
+        points_at_nodes: false,
         lost_entry: None,
-        check: None,
+        explaining_rule: None,
     }
 }

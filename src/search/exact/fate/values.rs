@@ -3,7 +3,7 @@
 //! A request's [`Fate`] says whether this very request can still get its value chosen. A value is *adoptable* if it is
 //! the highest proposal of some majority of acceptors, because a proposer that hears from them must then propose it.
 //!
-//! A fate is stricter than the [`Verdict`] of a value. While a majority has accepted nothing, every value is
+//! A fate is stricter than the [`ValueStatus`] of a value. While a majority has accepted nothing, every value is
 //! possible, because some client may request it. But that would be another attempt. This attempt may commit only if a
 //! proposer can adopt its value, or is still proposing it.
 
@@ -11,8 +11,8 @@ use super::Fate;
 use crate::model::{AnyEnvelope, Ballot, ClientReply, Command, Datum, Facts, NodeFacts, Request};
 use crate::protocol::multi_paxos::{self, MultiPaxos, SlotValue};
 use crate::protocol::paxos::message::PROPOSE;
-use crate::protocol::paxos::{Ballots, ballots};
-use crate::search::exact::acceptors::{self, Accepted, Verdict};
+use crate::protocol::paxos::{PaxosRecord, paxos_record};
+use crate::search::exact::acceptors::{self, Accepted, ValueStatus};
 use crate::search::exact::paxos_run::Wanted;
 use crate::search::exact::{Grounds, ballot_in, paxos_state, value_of};
 use crate::sim::Simulation;
@@ -22,8 +22,8 @@ use std::collections::BTreeSet;
 pub(super) fn in_single_decree(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<Fate> {
     let value = Some(request.command.clone());
     let instance = paxos_state::single_decree(facts);
-    let judged = instance.judge(Wanted::Value(&value), sim);
-    if judged.verdict == Verdict::Impossible {
+    let judged = instance.verdict(Wanted::Value(&value), sim);
+    if judged.verdict == ValueStatus::Impossible {
         return Some(Fate::NeverCommits);
     }
     if !matches!(judged.grounds, Grounds::Open(_)) {
@@ -45,7 +45,7 @@ pub(super) fn in_single_decree(sim: &dyn Simulation, facts: &Facts, request: &Re
 /// The fate of a request in Multi-Paxos whose value is not chosen in any slot.
 pub(super) fn in_slots(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<Fate> {
     let command = &request.command;
-    let value = SlotValue { command: Some(command.clone()), request: request.ticket.index, reads: false };
+    let value = SlotValue { command: Some(command.clone()), request: request.ticket.index, is_read: false };
 
     // Without elections, a node proposes its client's command in one slot after another until it is chosen.
     if replicas(facts).any(|replica| !replica.has_elections() && replica.has_client_for(&value)) {
@@ -70,11 +70,11 @@ pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<Fate> {
     let confirmed = reply.command();
     let values: Vec<Option<Command>> = match reply.log_index() {
         None => {
-            let ballots = ballots(facts.safety());
+            let ballots = paxos_record(facts.safety());
             ballots.chosen.union(&ballots.decided).cloned().map(Some).collect()
         }
         Some(slot) => {
-            let ballots = multi_paxos::guarantees::slots(facts.safety()).get(slot)?;
+            let ballots = multi_paxos::guarantees::records_by_slot(facts.safety()).get(slot)?;
             ballots.chosen.union(&ballots.decided).cloned().map(value_of).collect()
         }
     };
@@ -82,7 +82,7 @@ pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<Fate> {
 }
 
 fn replicas(facts: &Facts) -> impl Iterator<Item = &MultiPaxos> {
-    facts.nodes.iter().map(NodeFacts::of)
+    facts.nodes.iter().map(NodeFacts::state_as)
 }
 
 /// Whether some majority reports a request's `value` as its highest in a slot, once the proposals in flight have arrived.
@@ -96,7 +96,8 @@ fn is_adoptable_in(slot: u64, command: &Command, value: &SlotValue, facts: &Fact
     }
 
     // An elected leader resends its proposal with each heartbeat.
-    let elected = replicas(facts).filter(|replica| replica.has_elections()).filter_map(MultiPaxos::proposals);
+    let elected =
+        replicas(facts).filter(|replica| replica.has_elections()).filter_map(MultiPaxos::open_proposals);
     for (ballot, _) in elected.filter_map(|slots| slots.get(&slot)).filter(|(_, proposed)| proposed == value)
     {
         for (node, accepted) in facts.nodes.iter().zip(&mut acceptors) {
@@ -107,23 +108,23 @@ fn is_adoptable_in(slot: u64, command: &Command, value: &SlotValue, facts: &Fact
 }
 
 fn is_only_request_for(command: &Command, facts: &Facts) -> bool {
-    facts.clients.newest().filter(|(_, request)| request.command == *command).count() == 1
+    facts.clients.newest_first().filter(|(_, request)| request.command == *command).count() == 1
 }
 
 /// The slots without a chosen value in which this value has been accepted, or may have been proposed.
 fn open_slots_with(facts: &Facts, value: &SlotValue) -> BTreeSet<u64> {
-    let history = multi_paxos::guarantees::slots(facts.safety());
+    let history = multi_paxos::guarantees::records_by_slot(facts.safety());
     let mut slots = BTreeSet::new();
 
     // The history counts and not just the acceptors, because a promise in flight may report an overwritten value.
-    history.each(|slot, ballots| {
+    history.for_each(|slot, ballots| {
         if ballots.chosen.is_empty() && was_issued(ballots, value) {
             slots.insert(slot);
         }
     });
 
     // Add the slots in which a leader is proposing the value, or in which a proposal is in flight.
-    for (slot, (_, proposed)) in replicas(facts).filter_map(MultiPaxos::proposals).flatten() {
+    for (slot, (_, proposed)) in replicas(facts).filter_map(MultiPaxos::open_proposals).flatten() {
         if proposed == value {
             slots.insert(*slot);
         }
@@ -137,9 +138,9 @@ fn open_slots_with(facts: &Facts, value: &SlotValue) -> BTreeSet<u64> {
 }
 
 /// Whether some ballot has carried this value.
-fn was_issued(ballots: &Ballots<SlotValue>, value: &SlotValue) -> bool {
+fn was_issued(ballots: &PaxosRecord<SlotValue>, value: &SlotValue) -> bool {
     let mut was_issued = false;
-    ballots.issued.each(|_, values| was_issued |= values.contains(value));
+    ballots.proposed.for_each(|_, values| was_issued |= values.contains(value));
     was_issued
 }
 
@@ -148,7 +149,9 @@ fn is_impossible_in(slots: &BTreeSet<u64>, command: &Command, sim: &dyn Simulati
     let value = Some(command.clone());
     let mut instances = paxos_state::slots(facts);
     instances.retain(|instance| instance.slot.is_some_and(|slot| slots.contains(&slot)));
-    instances.iter().all(|instance| instance.judge(Wanted::Value(&value), sim).verdict == Verdict::Impossible)
+    instances
+        .iter()
+        .all(|instance| instance.verdict(Wanted::Value(&value), sim).verdict == ValueStatus::Impossible)
 }
 
 /// The Propose messages in flight that carry a command.

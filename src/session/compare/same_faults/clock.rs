@@ -7,7 +7,7 @@ const MIN_CATCH_UP_MS: u64 = 600;
 
 /// The time up to which the twin may run.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Clock {
+pub(super) struct TwinClock {
     /// The time of the main run's last step.
     main_ms: u64,
     /// How far the twin is ahead. It never shrinks.
@@ -18,11 +18,11 @@ pub(super) struct Clock {
     catch_up_ms: u64,
 }
 
-impl Clock {
-    pub fn new(twin: &dyn Simulation) -> Clock {
+impl TwinClock {
+    pub fn new(twin: &dyn Simulation) -> TwinClock {
         let ranges = twin.profile().timers.iter().map(|timer| timer.timeout_range(twin.config()));
         let catch_up_ms = ranges.map(|range| 2 * range.end()).fold(MIN_CATCH_UP_MS, u64::max);
-        Clock { main_ms: 0, lead_ms: 0, allowance_ms: catch_up_ms, catch_up_ms }
+        TwinClock { main_ms: 0, lead_ms: 0, allowance_ms: catch_up_ms, catch_up_ms }
     }
 
     pub fn now(self) -> u64 {
@@ -30,12 +30,12 @@ impl Clock {
     }
 
     /// Advances by as much as the main run has.
-    pub fn follow(&mut self, main_ms: u64) {
+    pub fn follow_main(&mut self, main_ms: u64) {
         debug_assert!(main_ms >= self.main_ms, "the steps of the main run come in order");
         self.main_ms = main_ms;
     }
 
-    pub fn has_allowance(self) -> bool {
+    pub fn may_run_ahead(self) -> bool {
         self.allowance_ms > 0
     }
 

@@ -1,6 +1,6 @@
 //! Runs the twin on its own schedule, whatever is in flight in the main run.
 
-use super::clock::Clock;
+use super::clock::TwinClock;
 use super::ties::link_of;
 use super::{Origin, apply};
 use crate::history::History;
@@ -18,15 +18,15 @@ impl FreeScheduler {
     /// a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its protocol.
     /// They also go before a timer that is [overdue](is_overdue).
     pub fn next_event(self, twin: &dyn Simulation) -> Option<(Event, u64)> {
-        let (scheduled, time) = twin.next()?;
+        let (scheduled, time) = twin.next_event()?;
         let keeps_order =
             !self.has_slow_links && (scheduled.message().is_some() || is_overdue(&scheduled, twin));
-        Some((keeps_order.then(|| twin.oldest()).flatten().unwrap_or(scheduled), time))
+        Some((keeps_order.then(|| twin.oldest_message_event()).flatten().unwrap_or(scheduled), time))
     }
 
     /// Lets all messages arrive without any time passing, except those on slow links.
-    pub fn empty_network(self, twin: &mut History, time: u64) -> Result<(), Refusal> {
-        while let Some(arrival) = self.oldest_fast_arrival(twin.present()) {
+    pub fn deliver_all(self, twin: &mut History, time: u64) -> Result<(), Refusal> {
+        while let Some(arrival) = self.oldest_fast_arrival(twin.cluster()) {
             apply(twin, &arrival, time, Origin::Schedule)?;
         }
         Ok(())
@@ -34,11 +34,12 @@ impl FreeScheduler {
 
     fn oldest_fast_arrival(self, twin: &dyn Simulation) -> Option<Event> {
         if !self.has_slow_links {
-            return twin.oldest();
+            return twin.oldest_message_event();
         }
         let facts = twin.facts();
-        let is_fast =
-            |flight: &&AnyInFlight| facts.slow.iter().all(|(link, _)| *link != link_of(flight.message()));
+        let is_fast = |flight: &&AnyInFlight| {
+            facts.slow_links.iter().all(|(link, _)| *link != link_of(flight.message()))
+        };
         in_transit(&facts).find(is_fast).map(|flight| arrival_of(flight.message(), twin, &facts))
     }
 
@@ -46,11 +47,11 @@ impl FreeScheduler {
     pub fn run_ahead(
         self,
         twin: &mut History,
-        clock: &mut Clock,
+        clock: &mut TwinClock,
         is_done: impl Fn(&dyn Simulation) -> bool,
     ) -> Result<(), Refusal> {
-        while !is_done(twin.present())
-            && let Some((event, time)) = self.next_event(twin.present())
+        while !is_done(twin.cluster())
+            && let Some((event, time)) = self.next_event(twin.cluster())
             && clock.run_ahead_to(time)
         {
             apply(twin, &event, time, Origin::Schedule)?;
@@ -67,13 +68,13 @@ pub(super) fn in_transit(facts: &Facts) -> impl Iterator<Item = &AnyInFlight> {
 
 /// The delivery of a message, or its loss.
 pub(super) fn arrival_of(message: &dyn AnyEnvelope, twin: &dyn Simulation, facts: &Facts) -> Event {
-    let arrives = facts.arrives(message.from(), message.to()) && !twin.will_lose(message.id());
+    let arrives = facts.can_deliver(message.from(), message.to()) && !twin.will_lose(message.id());
     if arrives { Event::Deliver(message.id()) } else { Event::Drop(message.id()) }
 }
 
 /// Whether an event is a timeout that has been held back. Such timers expire together, so followers would campaign before
 /// the next heartbeat could reach them.
 pub(super) fn is_overdue(event: &Event, cluster: &dyn Simulation) -> bool {
-    let Event::Fire(node, timer, _) = event else { return false };
+    let Event::Timeout(node, timer, _) = event else { return false };
     cluster.node(*node).timers.iter().any(|(other, due)| other == timer && *due < cluster.time())
 }

@@ -6,7 +6,7 @@ use crate::sim::Simulation;
 
 /// How little is left to happen in a cluster.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Rest {
+pub(super) enum RemainingWork {
     Busy,
     /// No message is in transit.
     Quiet,
@@ -14,14 +14,14 @@ pub(super) enum Rest {
     Steady,
 }
 
-impl Rest {
-    pub fn of(cluster: &dyn Simulation) -> Rest {
-        if cluster.oldest().is_some() {
-            return Rest::Busy;
+impl RemainingWork {
+    pub fn of(cluster: &dyn Simulation) -> RemainingWork {
+        if cluster.oldest_message_event().is_some() {
+            return RemainingWork::Busy;
         }
         let facts = cluster.facts();
         let mut running = facts.nodes.iter().filter(|node| node.up && !node.paused);
-        if running.all(|node| is_steady(node, &facts)) { Rest::Steady } else { Rest::Quiet }
+        if running.all(|node| is_steady(node, &facts)) { RemainingWork::Steady } else { RemainingWork::Quiet }
     }
 }
 
@@ -37,8 +37,8 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
                 return false;
             }
             is_timer_reset |= has_quorum;
-        } else if facts.arrives(leader.id, node.id) {
-            if node.activity() != Activity::Rests || is_behind(node, leader) {
+        } else if facts.can_deliver(leader.id, node.id) {
+            if node.activity() != Activity::Following || is_behind(node, leader) {
                 return false;
             }
             is_timer_reset = true;
@@ -49,9 +49,10 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
 
 /// Whether the next heartbeat changes a node, or is rejected by it.
 fn is_behind(node: &NodeFacts, leader: &NodeFacts) -> bool {
-    news::is_out_of_step(node, leader).unwrap_or_else(|| {
+    news::is_out_of_sync(node, leader).unwrap_or_else(|| {
         // Heartbeats leave a deposed leader's surplus entries alone, and its higher commit index too.
-        let lacks_commit = matches!(leader.committed(), Datum::Number(index) if !node.is_final(index));
+        let lacks_commit =
+            matches!(leader.commit_progress(), Datum::Number(index) if !node.knows_committed(index));
         let log_end = |node: &NodeFacts| node.log().map(|log| log.last_index());
         node.epoch != leader.epoch || lacks_commit || log_end(node) < log_end(leader)
     })
@@ -60,6 +61,8 @@ fn is_behind(node: &NodeFacts, leader: &NodeFacts) -> bool {
 /// Whether a leader has an entry that the replies to its next heartbeat can commit. In Raft, that must be one of its own term.
 fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
     news::has_open_slots(leader).unwrap_or_else(|| {
-        leader.log().is_some_and(|log| log.last_term() == leader.epoch && !leader.is_final(log.last_index()))
+        leader
+            .log()
+            .is_some_and(|log| log.last_term() == leader.epoch && !leader.knows_committed(log.last_index()))
     })
 }

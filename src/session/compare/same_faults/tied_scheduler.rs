@@ -1,7 +1,7 @@
 //! Runs the twin through the time that one step of the main run has taken, while its [tied](super::ties) messages wait.
 
 use super::free_scheduler::{FreeScheduler, arrival_of, in_transit, is_overdue};
-use super::ties::{Link, Ties, is_own, link_of};
+use super::ties::{Link, TiedMessages, is_own, link_of};
 use super::{Origin, apply};
 use crate::history::History;
 use crate::model::{AnyEnvelope, Event, Facts};
@@ -12,7 +12,7 @@ use crate::sim::{Refusal, Simulation};
 pub(super) struct TiedScheduler<'a> {
     pub main_event: &'a Event,
     /// Without any, the twin follows its own schedule.
-    pub ties: &'a Ties,
+    pub ties: &'a TiedMessages,
     pub has_slow_links: bool,
 }
 
@@ -27,11 +27,11 @@ struct Traffic {
 impl TiedScheduler<'_> {
     /// Runs the twin up to `end`, the time of the main run's event on the twin's clock.
     pub fn run_until(&self, twin: &mut History, end: u64) -> Result<(), Refusal> {
-        while let Some((event, time)) = self.next_event(twin.present()) {
+        while let Some((event, time)) = self.next_event(twin.cluster()) {
             // A timer that expires at this very instant may not have fired in the main run either.
             let is_early = match (&event, self.main_event) {
-                (Event::Fire(node, ..), Event::Fire(fired, ..)) => node != fired,
-                (event, _) => matches!(event, Event::Fire(..)),
+                (Event::Timeout(node, ..), Event::Timeout(fired, ..)) => node != fired,
+                (event, _) => matches!(event, Event::Timeout(..)),
             };
             if time > end || (time == end && is_early) {
                 break;
@@ -54,8 +54,8 @@ impl TiedScheduler<'_> {
         }
 
         // Usually the oldest message is tied, and everything waits for it.
-        let is_timeout = matches!(self.main_event, Event::Fire(..));
-        let oldest = twin.oldest().and_then(|arrival| arrival.message());
+        let is_timeout = matches!(self.main_event, Event::Timeout(..));
+        let oldest = twin.oldest_message_event().and_then(|arrival| arrival.message());
         if !is_timeout && !self.has_slow_links && oldest.is_some_and(|oldest| self.ties.contains(oldest)) {
             return None;
         }
@@ -95,7 +95,7 @@ impl TiedScheduler<'_> {
             };
             // A proposer's own reply arrives with the tied ones.
             let is_own_reply =
-                is_own(message) && is_reply(message) && self.ties.holds_fast_link_of(message.to());
+                is_own(message) && is_reply(message) && self.ties.has_fast_message_at(message.to());
             let may_be_next = !is_behind_tied && (self.has_slow_links || arrivals.is_empty());
             if self.ties.contains(message.id()) || (may_be_next && self.travels_with_partner(message, facts))
             {
@@ -113,9 +113,9 @@ fn next_timeout(cluster: &dyn Simulation, facts: &Facts) -> Option<(Event, u64)>
     let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
     let timers = running.flat_map(|node| node.timers.iter().map(|&(timer, due)| (node.id, timer, due)));
     let (node, timer, due) = timers.min_by_key(|(.., due)| *due)?;
-    Some((Event::Fire(node, timer, cluster.choices(timer).iter().next()), due.max(facts.time)))
+    Some((Event::Timeout(node, timer, cluster.timeout_choices(timer).iter().next()), due.max(facts.time)))
 }
 
 fn timer_of(event: &Event) -> Option<&'static str> {
-    if let Event::Fire(_, timer, _) = event { Some(timer.name) } else { None }
+    if let Event::Timeout(_, timer, _) = event { Some(timer.name) } else { None }
 }

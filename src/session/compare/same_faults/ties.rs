@@ -5,10 +5,10 @@
 //! reaches exactly the followers that Raft's Append has reached. Any other message, such as a Decide, is *untied*. It
 //! follows the twin's schedule, but does not overtake a tied one.
 
-use super::roles::Roles;
+use super::roles::NodeMapping;
 use super::{Origin, apply};
 use crate::history::History;
-use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageId, NodeId, Verb};
+use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageAction, MessageId, NodeId};
 use crate::protocol::news::{is_rejection, is_reply};
 use crate::sim::{Refusal, Simulation, Step};
 
@@ -29,21 +29,21 @@ struct Tie {
 
 /// The ties before one step of the main run.
 #[derive(Default)]
-pub(super) struct Ties {
+pub(super) struct TiedMessages {
     /// The oldest first.
     all: Vec<Tie>,
     /// The twin's links that the user has slowed down.
     slow_links: Vec<Link>,
 }
 
-impl Ties {
+impl TiedMessages {
     /// Whether any message can have a partner.
     pub fn are_possible(main: &dyn Simulation, twin: &dyn Simulation) -> bool {
-        (1..=MAX_IN_FLIGHT).contains(&twin.in_flight()) && main.in_flight() <= MAX_IN_FLIGHT
+        (1..=MAX_IN_FLIGHT).contains(&twin.in_flight_count()) && main.in_flight_count() <= MAX_IN_FLIGHT
     }
 
-    pub fn new(slow_links: Vec<Link>) -> Ties {
-        Ties { all: Vec::new(), slow_links }
+    pub fn new(slow_links: Vec<Link>) -> TiedMessages {
+        TiedMessages { all: Vec::new(), slow_links }
     }
 
     /// Adds the messages that were in flight before `step`, and were sent in `first_step` or later. `twin_step` translates a
@@ -53,19 +53,19 @@ impl Ties {
         main: &dyn Simulation,
         step: &Step,
         first_step: u64,
-        roles: Roles,
+        roles: NodeMapping,
         twin_step: impl Fn(u64) -> u64,
     ) {
-        let flights = main.flights();
+        let flights = main.messages_in_flight();
         let mut messages: Vec<_> = flights.iter().map(AnyInFlight::message).chain(step.message()).collect();
-        messages.retain(|message| (first_step..step.number).contains(&message.step()));
+        messages.retain(|message| (first_step..step.number).contains(&message.sent_in_step()));
         messages.sort_by_key(|message| message.id());
 
-        for broadcast in messages.chunk_by(|one, other| one.step() == other.step()) {
-            let sent = broadcast[0].step();
+        for broadcast in messages.chunk_by(|one, other| one.sent_in_step() == other.sent_in_step()) {
+            let sent = broadcast[0].sent_in_step();
             let last = twin_step(sent);
             for message in broadcast {
-                let link = (roles.stand_in(message.from()), roles.stand_in(message.to()));
+                let link = (roles.counterpart_of(message.from()), roles.counterpart_of(message.to()));
                 // On a slow link, holding back an earlier heartbeat would double its delay, and could cause an election.
                 let needs_same_step = self.is_slow(link) && sent > first_step;
                 let first = if needs_same_step { twin_step(sent - 1) + 1 } else { 0 };
@@ -75,9 +75,10 @@ impl Ties {
     }
 
     /// Ties a message of the twin to the last free one of the earliest step that fits. The newest messages must come first.
-    pub fn add_partner(&mut self, message: &dyn AnyEnvelope) {
+    pub fn tie_twin_message(&mut self, message: &dyn AnyEnvelope) {
         let link = link_of(message);
-        let fits = |tie: &&Tie| tie.link == link && (tie.steps.0..=tie.steps.1).contains(&message.step());
+        let fits =
+            |tie: &&Tie| tie.link == link && (tie.steps.0..=tie.steps.1).contains(&message.sent_in_step());
         let Some(steps) = self.all.iter().find(fits).map(|tie| tie.steps) else { return };
 
         let is_free = |tie: &&mut Tie| tie.link == link && tie.steps == steps && tie.partner.is_none();
@@ -95,7 +96,7 @@ impl Ties {
     }
 
     /// Whether a tied message is on its way to or from a node of the twin, at the usual speed.
-    pub fn holds_fast_link_of(&self, node: NodeId) -> bool {
+    pub fn has_fast_message_at(&self, node: NodeId) -> bool {
         let mut links = self.all.iter().filter(|tie| tie.partner.is_some()).map(|tie| tie.link);
         links.any(|(from, to)| (from == node || to == node) && !self.is_slow((from, to)))
     }
@@ -106,26 +107,26 @@ impl Ties {
     }
 
     /// Does to the partner what a step has done to a message of the main run.
-    pub fn mirror(
+    pub fn mirror_step(
         &self,
         main: &dyn Simulation,
         step: &Step,
         twin: &mut History,
         time: u64,
     ) -> Result<(), Refusal> {
-        let Some((verb, message)) = step.event.on_message() else { return Ok(()) };
+        let Some((verb, message)) = step.event.message_action() else { return Ok(()) };
         let Some(tie) = self.all.iter().rfind(|tie| tie.message == message) else { return Ok(()) };
 
         // A user who drops the last message of a crashed node means that nothing more arrives from it.
         let (sender, _) = tie.link;
         let is_last = self.all.iter().all(|other| other.link != tie.link || other.message == message);
-        if verb == Verb::Drop && is_last && !twin.present().node(sender).up {
-            return apply_where(Verb::Drop, |other| link_of(other) == tie.link, twin, time);
+        if verb == MessageAction::Drop && is_last && !twin.cluster().node(sender).up {
+            return apply_where(MessageAction::Drop, |other| link_of(other) == tie.link, twin, time);
         }
 
         let Some(partner) = tie.partner else { return Ok(()) };
-        if verb == Verb::Deliver && main.profile() != twin.present().profile() {
-            for earlier in self.forerunners(partner, twin.present()) {
+        if verb == MessageAction::Deliver && main.profile() != twin.cluster().profile() {
+            for earlier in self.forerunners(partner, twin.cluster()) {
                 apply_if_possible(&Event::Deliver(earlier), twin, time)?;
             }
         }
@@ -138,7 +139,7 @@ impl Ties {
     /// them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which also keeps each
     /// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
     fn forerunners(&self, partner: MessageId, twin: &dyn Simulation) -> Vec<MessageId> {
-        let flights = twin.flights();
+        let flights = twin.messages_in_flight();
         let messages = flights.iter().map(AnyInFlight::message);
         let Some(partner) = messages.clone().find(|message| message.id() == partner) else {
             return Vec::new();
@@ -186,18 +187,18 @@ pub(super) fn link_of(message: &dyn AnyEnvelope) -> Link {
 
 /// Applies a verb to the messages in flight that meet a condition, as far as that is possible.
 pub(super) fn apply_where(
-    verb: Verb,
+    verb: MessageAction,
     is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
     twin: &mut History,
     time: u64,
 ) -> Result<(), Refusal> {
-    let flights = twin.present().flights();
+    let flights = twin.cluster().messages_in_flight();
     let mut wanted = flights.iter().map(AnyInFlight::message).filter(|message| is_wanted(*message));
     wanted.try_for_each(|message| apply_if_possible(&verb.event(message.id()), twin, time))
 }
 
 fn apply_if_possible(event: &Event, twin: &mut History, time: u64) -> Result<(), Refusal> {
-    if twin.present().check(event).is_ok() {
+    if twin.cluster().check(event).is_ok() {
         apply(twin, event, time, Origin::Schedule)?;
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! Characters that remember their column, so that an error in a tidied command can point at what the user typed.
 
 use crate::model::NodeId;
-use crate::model::lookalike::unfold;
+use crate::model::lookalike::fold_keeping_column;
 
 /// A character of a command.
 #[derive(Clone, Copy)]
@@ -27,7 +27,7 @@ impl Char {
 
     /// Iterates over the ASCII characters that this one looks like, or else yields the character itself.
     pub fn to_ascii(self) -> impl Iterator<Item = Char> {
-        unfold((self.ch, self.column)).map(|(ch, column)| Char { ch, column })
+        fold_keeping_column((self.ch, self.column)).map(|(ch, column)| Char { ch, column })
     }
 }
 

@@ -3,11 +3,11 @@
 //! A comment starts with a `#` that follows whitespace. There are two exceptions: a `#` inside quotes, as in
 //! `expect x == 'a #b'`, and the ordinal of a message, as in `deliver n1>n2 vote #2`.
 
-use crate::model::Verb;
+use crate::model::MessageAction;
 
 /// Removes the comment from a line whose verb has this stored name.
 pub(super) fn without_comment<'a>(line: &'a str, verb: &str) -> &'a str {
-    let takes_ordinal = verb == "show" || Verb::named(verb).is_some();
+    let takes_ordinal = verb == "show" || MessageAction::from_name(verb).is_some();
 
     let mut previous = ' ';
     let mut open_quote = None;

@@ -3,17 +3,17 @@
 //! Each method consumes the words that it needs. Which of them are valid depends on the protocol and on the size of the
 //! cluster, which a [`Grammar`] holds.
 
-use super::hints::{intended_node, with_bugs};
+use super::hints::{intended_node, list_known_bugs};
 use super::time::{MAX_MS, parse_time_range};
-use super::words::{CommandWords, Word, list_items, ordinal, rest, wrong};
+use super::words::{CommandWords, Word, error_at, expect_rest, list_items, ordinal};
 use crate::model::id::MAX_ROUND;
-use crate::model::text::{distinct, number};
+use crate::model::text::{distinct, parse_number};
 use crate::model::{
-    AdminCommand, Diagnostic, Ends, Event, Groups, InjectedBug, Link, MessageId, MessageKind, NodeId,
-    NodeSet, Profile, TimeRange, UiText,
+    AdminCommand, Diagnostic, Event, InjectedBug, Link, LinkSelection, MessageId, MessageKind, NodeId,
+    NodeSet, PartitionGroups, Profile, TimeRange, UiText,
 };
 use crate::protocol::plant;
-use crate::sim::script::{Address, Routes, ScriptCommand, Verb};
+use crate::sim::script::{MessageAction, MessageSelector, Routes, ScriptCommand};
 
 /// The timers that sentences call by another name: that name, and the timer's own.
 const TIMER_ALIASES: [(&str, &str); 3] =
@@ -30,18 +30,18 @@ pub struct Grammar {
 
 impl Grammar {
     /// Parses a word as a node of this cluster.
-    pub fn node(&self, word: Word<'_>) -> Result<NodeId, Diagnostic> {
-        node(word.text, self.nodes).map_err(|error| error.at(word.column))
+    pub fn parse_node(&self, word: Word<'_>) -> Result<NodeId, Diagnostic> {
+        parse_node(word.text, self.nodes).map_err(|error| error.at_column(word.column))
     }
 
     /// Parses the next word as a node of this cluster.
-    pub fn need_node(&self, words: &mut CommandWords<'_>) -> Result<NodeId, Diagnostic> {
-        self.node(words.need("node")?)
+    pub fn expect_node(&self, words: &mut CommandWords<'_>) -> Result<NodeId, Diagnostic> {
+        self.parse_node(words.expect_word("node")?)
     }
 
     /// Parses `n1,n2`.
     pub(in crate::sim::script) fn node_set(&self, list: Word<'_>) -> Result<NodeSet, Diagnostic> {
-        list_items(list).map(|word| self.node(word)).collect()
+        list_items(list).map(|word| self.parse_node(word)).collect()
     }
 
     /// Parses `n1`, or `n1,n2` for the same event at each.
@@ -50,34 +50,34 @@ impl Grammar {
         words: &mut CommandWords<'_>,
         event: fn(NodeId) -> Event,
     ) -> Result<ScriptCommand, Diagnostic> {
-        let nodes = self.node_set(rest(words, "node")?.as_word())?;
+        let nodes = self.node_set(expect_rest(words, "node")?.as_word())?;
 
         let mut events: Vec<Event> = nodes.iter().map(event).collect();
         if events.len() == 1 {
             return Ok(events.remove(0).into());
         }
-        Ok(ScriptCommand::Each(events))
+        Ok(ScriptCommand::AtEachNode(events))
     }
 
     /// Parses `n1>n2`, or `n1-n2` for both directions.
     fn link(&self, word: Word<'_>) -> Result<Link, Diagnostic> {
-        let both = !word.text.contains('>') && word.text.contains('-');
-        let separator = if both { '-' } else { '>' };
+        let is_two_way = !word.text.contains('>') && word.text.contains('-');
+        let separator = if is_two_way { '-' } else { '>' };
 
         let (from, to) = self.node_pair(word, separator)?;
         if from == to {
-            return Err(wrong("error.own-link", word));
+            return Err(error_at("error.own-link", word));
         }
-        Ok(Link { from, to, both })
+        Ok(Link { from, to, is_two_way })
     }
 
     /// Parses two nodes with this separator between them.
     fn node_pair(&self, word: Word<'_>, separator: char) -> Result<(NodeId, NodeId), Diagnostic> {
-        let (first, second) = word.text.split_once(separator).ok_or_else(|| wrong("error.route", word))?;
+        let (first, second) = word.text.split_once(separator).ok_or_else(|| error_at("error.route", word))?;
         let second_column = word.column + first.chars().count() + 1;
 
-        let from = self.node(Word { text: first, ..word })?;
-        let to = self.node(Word { text: second, column: second_column })?;
+        let from = self.parse_node(Word { text: first, ..word })?;
+        let to = self.parse_node(Word { text: second, column: second_column })?;
         Ok((from, to))
     }
 
@@ -94,22 +94,22 @@ impl Grammar {
         }
 
         let names = candidates.iter().copied().map(name_of);
-        Err(Diagnostic::unknown(error_key, word.text, names)
+        Err(Diagnostic::unknown_word(error_key, word.text, names)
             .with("protocol", self.profile.name)
-            .at(word.column))
+            .at_column(word.column))
     }
 
     /// Parses the messages that a verb such as `deliver` acts on. Either end of the route may be a list of nodes.
     pub(super) fn message(
         &self,
-        verb: Verb,
+        verb: MessageAction,
         words: &mut CommandWords<'_>,
     ) -> Result<ScriptCommand, Diagnostic> {
         let mut after_route = *words;
-        let route = after_route.need("message")?;
+        let route = after_route.expect_word("message")?;
         let Some((senders, receivers)) = route.text.split_once('>').filter(|_| route.text.contains(','))
         else {
-            return Ok(ScriptCommand::Message(verb, self.address(words)?));
+            return Ok(ScriptCommand::Message(verb, self.parse_selector(words)?));
         };
         *words = after_route;
 
@@ -122,7 +122,8 @@ impl Grammar {
 
     /// Parses `n2,n1`, and keeps the order.
     fn node_list(&self, list: Word<'_>) -> Result<Vec<NodeId>, Diagnostic> {
-        let nodes: Vec<NodeId> = list_items(list).map(|word| self.node(word)).collect::<Result<_, _>>()?;
+        let nodes: Vec<NodeId> =
+            list_items(list).map(|word| self.parse_node(word)).collect::<Result<_, _>>()?;
         Ok(distinct(nodes))
     }
 
@@ -132,19 +133,19 @@ impl Grammar {
         let second_argument = lookahead.nth(1);
         let has_time =
             second_argument.is_some_and(|word| word.text.starts_with(|ch: char| ch.is_ascii_digit()));
-        if has_time { self.slow(words) } else { self.message(Verb::Hold, words) }
+        if has_time { self.slow(words) } else { self.message(MessageAction::Hold, words) }
     }
 
     /// Parses `n1>n2 vote #2`, `n1>n2` or `m7`.
-    pub fn address(&self, words: &mut CommandWords<'_>) -> Result<Address, Diagnostic> {
-        let word = words.need("message")?;
-        if let Some(id) = word.text.strip_prefix('m').and_then(number) {
-            return Ok(Address::Number(MessageId(id)));
+    pub fn parse_selector(&self, words: &mut CommandWords<'_>) -> Result<MessageSelector, Diagnostic> {
+        let word = words.expect_word("message")?;
+        if let Some(id) = word.text.strip_prefix('m').and_then(parse_number) {
+            return Ok(MessageSelector::Id(MessageId(id)));
         }
         let (from, to) = self.node_pair(word, '>')?;
 
         let (kind, nth) = self.kind_and_position(words)?;
-        Ok(Address::Route { from, to, kind, nth })
+        Ok(MessageSelector::Route { from, to, kind, nth })
     }
 
     /// Parses `vote #2`. Both parts are optional.
@@ -166,27 +167,28 @@ impl Grammar {
 
     /// Parses a message type, by its name in scripts or in the paper.
     fn message_kind(&self, word: Word<'_>) -> Result<&'static MessageKind, Diagnostic> {
-        let kinds = self.profile.kinds;
-        let mut error = match self.one_of(kinds, |kind| kind.script_name(), word, "error.kind") {
+        let message_kinds = self.profile.message_kinds;
+        let mut error = match self.one_of(message_kinds, |kind| kind.script_name(), word, "error.kind") {
             Ok(kind) => return Ok(kind),
             Err(error) => error,
         };
 
         // The screen calls a message what the paper calls it.
-        if let Some(kind) = kinds.iter().find(|kind| kind.paper.eq_ignore_ascii_case(word.text)) {
+        if let Some(kind) = message_kinds.iter().find(|kind| kind.paper_name.eq_ignore_ascii_case(word.text))
+        {
             return Ok(kind);
         }
 
         // Most textbooks call Paxos's Propose an accept request.
         if word.text == "accept"
-            && let Some(kind) = kinds.iter().find(|kind| kind.trace == word.text)
+            && let Some(kind) = message_kinds.iter().find(|kind| kind.trace_name == word.text)
         {
             return Ok(kind);
         }
 
         // Any other name in traces is not accepted, but it shows which type is meant.
-        if let Some(kind) = kinds.iter().find(|kind| kind.trace == word.text) {
-            error.nearest = Some(kind.script_name().into());
+        if let Some(kind) = message_kinds.iter().find(|kind| kind.trace_name == word.text) {
+            error.suggestion = Some(kind.script_name().into());
         }
         Err(error)
     }
@@ -194,13 +196,13 @@ impl Grammar {
     /// Parses `n2 election`, followed by another node if the timer offers a choice. A node alone stands for the
     /// protocol's first timer.
     pub(super) fn fire(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let node = self.need_node(words)?;
+        let node = self.expect_node(words)?;
         let mut lookahead = *words;
         if let (None, Some(timer)) = (lookahead.next(), self.profile.timers.first()) {
-            return Ok(Event::Fire(node, timer, None).into());
+            return Ok(Event::Timeout(node, timer, None).into());
         }
 
-        let mut timer_name = words.need("timer")?;
+        let mut timer_name = words.expect_word("timer")?;
         for (alias, name) in TIMER_ALIASES {
             if alias == timer_name.text && self.profile.timers.iter().any(|timer| timer.name == name) {
                 timer_name.text = name;
@@ -208,37 +210,37 @@ impl Grammar {
         }
 
         let timer = self.one_of(self.profile.timers, |timer| timer.name, timer_name, "error.timer")?;
-        let choice = words.next().map(|word| self.node(word)).transpose()?;
-        Ok(Event::Fire(node, timer, choice).into())
+        let choice = words.next().map(|word| self.parse_node(word)).transpose()?;
+        Ok(Event::Timeout(node, timer, choice).into())
     }
 
     /// Parses `n1>n2`: the leader, and the node that should take over.
     pub(super) fn transfer(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let (from, to) = self.node_pair(words.need("link")?, '>')?;
-        Ok(Event::Order(from, AdminCommand::Transfer(to)).into())
+        let (from, to) = self.node_pair(words.expect_word("link")?, '>')?;
+        Ok(Event::Admin(from, AdminCommand::TransferLeadership(to)).into())
     }
 
     /// Parses the next word as the name of an injected bug.
     pub(super) fn need_bug(&self, words: &mut CommandWords<'_>) -> Result<&'static InjectedBug, Diagnostic> {
-        let word = words.need("bug")?;
-        injected_bug(self.profile, word.text).map_err(|error| error.at(word.column))
+        let word = words.expect_word("bug")?;
+        injected_bug(self.profile, word.text).map_err(|error| error.at_column(word.column))
     }
 
     /// Parses a node, and takes the rest of the line as the client's command.
     pub(super) fn request(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let node = self.need_node(words)?;
-        let command = rest(words, "command")?;
+        let node = self.expect_node(words)?;
+        let command = expect_rest(words, "command")?;
         Ok(Event::Request(node, command.text.into()).into())
     }
 
     /// Parses `n4 7`. The round may also be written as the whole ballot: `7.n4` or `7.4`.
     pub(super) fn ballot(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let node = self.need_node(words)?;
-        let word = words.need("number")?;
-        let own_ballot = plant::ballot(word.text).filter(|ballot| ballot.proposer == node);
-        match number(word.text).or(own_ballot.map(|ballot| ballot.round)) {
-            Some(round @ 1..=MAX_ROUND) => Ok(Event::Order(node, AdminCommand::Ballot(round)).into()),
-            _ => Err(wrong("error.round", word).with("most", MAX_ROUND).with("node", node)),
+        let node = self.expect_node(words)?;
+        let word = words.expect_word("number")?;
+        let own_ballot = plant::parse_ballot(word.text).filter(|ballot| ballot.proposer == node);
+        match parse_number(word.text).or(own_ballot.map(|ballot| ballot.round)) {
+            Some(round @ 1..=MAX_ROUND) => Ok(Event::Admin(node, AdminCommand::SetNextRound(round)).into()),
+            _ => Err(error_at("error.round", word).with("most", MAX_ROUND).with("node", node)),
         }
     }
 
@@ -248,15 +250,15 @@ impl Grammar {
         verb: Word<'_>,
         words: &mut CommandWords<'_>,
     ) -> Result<ScriptCommand, Diagnostic> {
-        let modes = self.profile.reads;
+        let modes = self.profile.read_modes;
         let Some(&default_mode) = modes.first() else {
             let name = self.profile.name;
             let message = UiText::plain(format!("error.no-reads-{name}")).with("protocol", name);
-            return Err(Diagnostic::new(message).at(verb.column));
+            return Err(Diagnostic::new(message).at_column(verb.column));
         };
 
-        let node = self.need_node(words)?;
-        let key = words.need("key")?;
+        let node = self.expect_node(words)?;
+        let key = words.expect_word("key")?;
         let mode = match words.next() {
             Some(word) => {
                 let text = if word.text == "stale" { "local" } else { word.text };
@@ -269,7 +271,7 @@ impl Grammar {
 
     /// Parses a link or the groups of a partition.
     pub(super) fn cut(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let argument = rest(words, "link")?;
+        let argument = expect_rest(words, "link")?;
         let word = argument.as_word();
 
         let event =
@@ -284,7 +286,7 @@ impl Grammar {
     }
 
     /// Parses `n1,n2 | n3`. Every node must be in exactly one group.
-    fn groups(&self, argument: Word<'_>) -> Result<Groups, Diagnostic> {
+    fn groups(&self, argument: Word<'_>) -> Result<PartitionGroups, Diagnostic> {
         let mut groups = Vec::new();
         let mut seen = NodeSet::default();
         let mut column = argument.column;
@@ -292,9 +294,9 @@ impl Grammar {
         for list in argument.text.split('|') {
             let mut group = NodeSet::default();
             for word in list_items(Word { text: list, column }) {
-                let node = self.node(word)?;
+                let node = self.parse_node(word)?;
                 if !seen.insert(node) {
-                    return Err(wrong("error.two-groups", word));
+                    return Err(error_at("error.two-groups", word));
                 }
                 group.insert(node);
             }
@@ -304,12 +306,12 @@ impl Grammar {
 
         let missing = self.nodes_except(seen);
         if !missing.is_empty() {
-            return Err(Diagnostic::plain("error.no-group")
+            return Err(Diagnostic::from_key("error.no-group")
                 .with("node", missing.to_string())
                 .with("groups", argument.text.to_string())
-                .at(argument.column));
+                .at_column(argument.column));
         }
-        Ok(Groups(groups))
+        Ok(PartitionGroups(groups))
     }
 
     /// Returns the nodes of the cluster that are not in a set.
@@ -319,39 +321,43 @@ impl Grammar {
 
     /// Parses the nodes to cut off from all others.
     pub(super) fn isolate(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let isolated = self.node_set(rest(words, "node")?.as_word())?;
+        let isolated = self.node_set(expect_rest(words, "node")?.as_word())?;
         let others = self.nodes_except(isolated);
 
         let groups = [isolated, others].into_iter().filter(|group| !group.is_empty());
-        Ok(Event::Partition(Groups(groups.collect())).into())
+        Ok(Event::Partition(PartitionGroups(groups.collect())).into())
     }
 
     /// Parses `n1>n2 200ms`, `n2 80..120ms`, or `n2` for the default.
     pub(super) fn slow(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let word = words.need("slow")?;
-        let ends = if is_link(word) { Ends::Link(self.link(word)?) } else { Ends::Node(self.node(word)?) };
+        let word = words.expect_word("slow")?;
+        let ends = if is_link(word) {
+            LinkSelection::Link(self.link(word)?)
+        } else {
+            LinkSelection::Node(self.parse_node(word)?)
+        };
 
         let latency = match words.next() {
-            Some(word) => Some(parse_time_range(word.text).ok_or_else(|| wrong("error.slow", word))?),
+            Some(word) => Some(parse_time_range(word.text).ok_or_else(|| error_at("error.slow", word))?),
             None => None,
         };
-        Ok(Event::Slow(ends, latency).into())
+        Ok(Event::SetLatency(ends, latency).into())
     }
 
     /// Parses `n3=600..900` in milliseconds, or `n3` for the default.
     pub(super) fn timeouts(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let word = words.need("node")?;
+        let word = words.expect_word("node")?;
         let Some((name, range)) = word.text.split_once('=') else {
-            return Ok(Event::Timeouts(self.node(word)?, None).into());
+            return Ok(Event::SetTimeouts(self.parse_node(word)?, None).into());
         };
 
         // The unit is optional here.
         let range = parse_time_range(range)
-            .or_else(|| TimeRange::read(range))
+            .or_else(|| TimeRange::parse(range))
             .filter(|&TimeRange(low, high)| low > 0 && high <= MAX_MS)
-            .ok_or_else(|| wrong("error.timeouts", word))?;
-        let node = self.node(Word { text: name, ..word })?;
-        Ok(Event::Timeouts(node, Some(range)).into())
+            .ok_or_else(|| error_at("error.timeouts", word))?;
+        let node = self.parse_node(Word { text: name, ..word })?;
+        Ok(Event::SetTimeouts(node, Some(range)).into())
     }
 }
 
@@ -361,7 +367,7 @@ fn is_link(word: Word<'_>) -> bool {
 }
 
 /// Parses a node name in a cluster of this size.
-pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
+pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     if let Some(node) = name.parse().ok().or_else(|| NodeId::from_exam_name(name))
         && node.number() <= nodes
     {
@@ -369,14 +375,14 @@ pub fn node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     }
 
     let last_node = NodeId::all(nodes).next_back();
-    let error = Diagnostic::word("error.node", name).with("last", last_node);
-    Err(Diagnostic { nearest: intended_node(name, nodes), ..error })
+    let error = Diagnostic::about_word("error.node", name).with("last", last_node);
+    Err(Diagnostic { suggestion: intended_node(name, nodes), ..error })
 }
 
 /// Finds an injected bug by name.
 pub fn injected_bug(profile: &Profile, name: &str) -> Result<&'static InjectedBug, Diagnostic> {
     profile.bug(name).ok_or_else(|| {
         let names = profile.bugs().map(|bug| bug.name);
-        with_bugs(Diagnostic::unknown("error.bug", name, names), profile)
+        list_known_bugs(Diagnostic::unknown_word("error.bug", name, names), profile)
     })
 }

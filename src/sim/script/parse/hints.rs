@@ -7,10 +7,10 @@
 //! A verb has a *stored name*, such as `crash`, and perhaps aliases, such as `kill`. A *synonym*, such as `stop`, is
 //! not accepted, and only leads to a hint. The hint goes into the field `nearest` of the [`Diagnostic`].
 
-use super::names::{forms_of, shown_verb, shown_verbs, stored_verb};
+use super::names::{canonical_verb, displayed_verb, displayed_verbs, syntax_examples};
 use super::time::parse_time_range;
-use super::{ALL_VERBS, NAMES, SYNONYMS, Word, wrong};
-use crate::model::text::{join, number};
+use super::{ALL_VERBS, NAMES, SYNONYMS, Word, error_at};
+use crate::model::text::{join, parse_number};
 use crate::model::{Diagnostic, ErrorKind, NodeId, Profile};
 
 /// The shortest abbreviation that gets a hint.
@@ -18,15 +18,15 @@ const MIN_PREFIX: usize = 3;
 
 /// The stored name of the verb with this name or alias.
 pub(crate) fn verb_named(word: Word<'_>) -> Result<&'static str, Diagnostic> {
-    stored_verb(word.text).ok_or_else(|| unknown_verb(word))
+    canonical_verb(word.text).ok_or_else(|| unknown_verb(word))
 }
 
 /// The error for an unknown verb, with a hint and its syntax, or the list of all verbs.
 pub(super) fn unknown_verb(verb: Word<'_>) -> Diagnostic {
-    let error = wrong("error.verb", verb);
+    let error = error_at("error.verb", verb);
     match intended_verb(verb.text) {
-        Some(intended) => with_examples(Diagnostic { nearest: Some(intended.into()), ..error }, intended),
-        None => error.all(&shown_verbs()),
+        Some(intended) => with_examples(Diagnostic { suggestion: Some(intended.into()), ..error }, intended),
+        None => error.list_valid(&displayed_verbs()),
     }
 }
 
@@ -34,13 +34,13 @@ pub(super) fn unknown_verb(verb: Word<'_>) -> Diagnostic {
 pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str) -> Diagnostic {
     // A duration after `pause`, `run` or an unknown verb is an attempt to wait. Other verbs, such as `slow` or `back`,
     // mean something else with a duration, and keep their own hint.
-    let intended = stored_verb(verb.text).or_else(|| intended_verb(verb.text));
+    let intended = canonical_verb(verb.text).or_else(|| intended_verb(verb.text));
     let may_mean_waiting = matches!(intended, None | Some("pause" | "run"));
     if may_mean_waiting && parse_time_range(arguments).is_some() {
         // This suggestion replaces the list of verbs and the examples.
-        let arguments_of_error = &mut error.what.values;
+        let arguments_of_error = &mut error.message.arguments;
         arguments_of_error.retain(|(name, _)| !["all", "syntax"].contains(name));
-        return Diagnostic { nearest: Some(format!("run {arguments}")), ..error };
+        return Diagnostic { suggestion: Some(format!("run {arguments}")), ..error };
     }
 
     // These errors say what is wrong with a word, but not what the command should look like.
@@ -54,23 +54,23 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
 
 /// Whether an error is about a well-formed node name, such as `n7` in a cluster of three. The syntax would not help.
 fn is_node_out_of_range(error: &Diagnostic) -> bool {
-    let word = error.message().value("word").to_string();
-    word.strip_prefix('n').and_then(number).is_some()
+    let word = error.message().argument("word").to_string();
+    word.strip_prefix('n').and_then(parse_number).is_some()
 }
 
 /// Adds the examples of a verb's syntax to an error.
 fn with_examples(error: Diagnostic, verb: &str) -> Diagnostic {
-    let forms = forms_of(stored_verb(verb).unwrap_or_default());
+    let forms = syntax_examples(canonical_verb(verb).unwrap_or_default());
     error.with("syntax", join(forms.map(|form| format!("`{form}`")), ", "))
 }
 
 /// Completes the error for an unknown bug with the protocol, and with a few of its bugs if no spelling is near.
-pub(crate) fn with_bugs(error: Diagnostic, profile: &Profile) -> Diagnostic {
+pub(crate) fn list_known_bugs(error: Diagnostic, profile: &Profile) -> Diagnostic {
     const EXAMPLES: usize = 3;
 
     let error = error.with("protocol", profile.name);
     let examples = join(profile.bugs().take(EXAMPLES).map(|bug| format!("`{}`", bug.name)), ", ");
-    if error.nearest.is_some() || examples.is_empty() { error } else { error.with("syntax", examples) }
+    if error.suggestion.is_some() || examples.is_empty() { error } else { error.with("syntax", examples) }
 }
 
 /// The node that a name such as `2`, `S2` or `node2` stands for.
@@ -81,7 +81,7 @@ pub(super) fn intended_node(name: &str, nodes: u8) -> Option<String> {
     }
 
     let digits = name.trim_start_matches(|ch: char| ch.is_ascii_alphabetic()).trim_start_matches([' ', '-']);
-    let node_number = number(digits)?;
+    let node_number = parse_number(digits)?;
     let node = NodeId::all(nodes).find(|node| u64::from(node.number()) == node_number)?;
     Some(node.to_string())
 }
@@ -93,7 +93,7 @@ fn intended_verb(word: &str) -> Option<&'static str> {
     // The kinds of hint are tried from the most certain to the least.
     for (verb, synonyms) in ALL_VERBS.iter().copied().zip(SYNONYMS) {
         if synonyms.split(' ').any(|synonym| synonym == word) {
-            return Some(shown_verb(verb));
+            return Some(displayed_verb(verb));
         }
     }
 

@@ -9,8 +9,8 @@
 
 use super::chars::{Char, folded, pop_spaces, starts_with, text, trim_end, trim_start, value_follows};
 use super::tidy_state::{Commas, StateCommand, tidy_state};
-use super::{stored_verb, strip_comment};
-use crate::model::lookalike::{Rewritten, fold, fold_char, is_invisible};
+use super::{canonical_verb, strip_comment};
+use crate::model::lookalike::{Rewritten, fold_char, fold_to_ascii, is_invisible};
 use crate::model::{Diagnostic, NodeId};
 use std::ops::Range;
 
@@ -65,18 +65,18 @@ const RANGE_SIGN: Spelling = Spelling::new("-", "..");
 const VERBS_WITH_RANGES: [&str; 4] = ["run", "slow", "hold", "timeouts"];
 
 /// Parses a line as it is, or else tidied. An error refers to the line as it was typed.
-pub(crate) fn leniently<T>(
+pub(crate) fn parse_leniently<T>(
     line: &str,
     commas: Commas,
     parse: impl Fn(&str) -> Result<T, Diagnostic>,
 ) -> Result<T, Diagnostic> {
-    let is_always_tidied = CHECKED_LATER.contains(&verb(line).as_str());
+    let is_always_tidied = CHECKED_LATER.contains(&canonical_verb_of(line).as_str());
     if !is_always_tidied && let Ok(parsed) = parse(line) {
         return Ok(parsed);
     }
 
     let tidied = tidy(line, commas);
-    parse(&tidied.text).map_err(|error| tidied.restore(error, line))
+    parse(&tidied.text).map_err(|error| tidied.map_error_to_original(error, line))
 }
 
 /// Returns whether a character can stand before a pasted command: a space, or the prompt.
@@ -85,15 +85,15 @@ fn is_prompt(ch: char) -> bool {
 }
 
 /// The first word of a command, as it is meant. A verb is returned under its stored name.
-pub(crate) fn verb(line: &str) -> String {
+pub(crate) fn canonical_verb_of(line: &str) -> String {
     let word = typed_verb(line);
-    stored_verb(&word).map_or(word, String::from)
+    canonical_verb(&word).map_or(word, String::from)
 }
 
-/// Like [`verb`], but an alias stays as it is.
+/// Like [`canonical_verb_of`], but an alias stays as it is.
 pub(crate) fn typed_verb(line: &str) -> String {
     let typed = line.trim_start_matches(is_prompt).split_whitespace().next().unwrap_or_default();
-    fold(typed).to_ascii_lowercase()
+    fold_to_ascii(typed).to_ascii_lowercase()
 }
 
 /// Tidies a line, and removes its comment.
@@ -125,13 +125,13 @@ fn join_verb(chars: &[Char]) -> Vec<Char> {
 }
 
 fn starts_with_verb(chars: &[Char]) -> bool {
-    stored_verb(&verb(&text(chars))).is_some()
+    canonical_verb(&canonical_verb_of(&text(chars))).is_some()
 }
 
 /// Tidies a command that has no prompt before it.
 fn tidy_command(chars: &[Char], commas: Commas) -> Vec<Char> {
     let words: Vec<&[Char]> = chars.split(Char::is_space).filter(|word| !word.is_empty()).collect();
-    let verb = verb(&folded_word(&words, 0));
+    let verb = canonical_verb_of(&folded_word(&words, 0));
     let first_argument = folded_word(&words, 1);
 
     match (verb.as_str(), first_argument.as_str()) {

@@ -1,9 +1,9 @@
 //! Parses durations, and the commands that advance the virtual clock.
 
-use super::{CommandWords, rest, wrong};
-use crate::model::text::number;
+use super::{CommandWords, error_at, expect_rest};
+use crate::model::text::parse_number;
 use crate::model::{Diagnostic, TimeRange};
-use crate::sim::script::{MAX_EVENTS, Placed, ScriptCommand, Within};
+use crate::sim::script::{LocatedText, MAX_EVENTS, RunLimit, ScriptCommand};
 
 /// The longest duration in a command: about eleven days, far from overflowing the clock.
 pub(super) const MAX_MS: u64 = 1_000_000_000;
@@ -13,30 +13,30 @@ const MS_PER_SECOND: u64 = 1_000;
 
 /// Parses the arguments of `run`: `200ms`, `0..200ms`, or `until EXPR [within N|within Nms]`.
 pub(super) fn run(words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-    let word = words.need("run")?;
+    let word = words.expect_word("run")?;
     if word.text == "until" {
-        return run_until(rest(words, "expression")?);
+        return run_until(expect_rest(words, "expression")?);
     }
 
-    let duration = parse_time_range(word.text).ok_or_else(|| wrong("error.run", word))?;
+    let duration = parse_time_range(word.text).ok_or_else(|| error_at("error.run", word))?;
     Ok(ScriptCommand::RunFor(duration))
 }
 
 /// Parses what follows `run until`: an expression and an optional limit.
-fn run_until(arguments: Placed) -> Result<ScriptCommand, Diagnostic> {
+fn run_until(arguments: LocatedText) -> Result<ScriptCommand, Diagnostic> {
     let Some((expression, limit)) = split_at_within(&arguments.text) else {
-        return Ok(ScriptCommand::RunUntil(arguments, Within::Events(MAX_EVENTS)));
+        return Ok(ScriptCommand::RunUntil(arguments, RunLimit::Events(MAX_EVENTS)));
     };
 
     let within = if let Some(duration) = parse_duration(limit) {
-        Within::Milliseconds(duration)
-    } else if let Some(events) = number(limit) {
-        Within::Events(events)
+        RunLimit::Milliseconds(duration)
+    } else if let Some(events) = parse_number(limit) {
+        RunLimit::Events(events)
     } else {
         let column = arguments.column + arguments.text.chars().count() - limit.chars().count();
-        return Err(Diagnostic::plain("error.within").at(column));
+        return Err(Diagnostic::from_key("error.within").at_column(column));
     };
-    Ok(ScriptCommand::RunUntil(Placed { text: expression.into(), column: arguments.column }, within))
+    Ok(ScriptCommand::RunUntil(LocatedText { text: expression.into(), column: arguments.column }, within))
 }
 
 /// Splits a text into what precedes and what follows its last word `within`, unless that is part of a quoted string.
@@ -57,10 +57,10 @@ fn split_at_within(text: &str) -> Option<(&str, &str)> {
 
 /// Parses the argument of `at`, such as `1200ms`.
 pub(super) fn at(words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-    let word = words.need("time")?;
-    match word.text.strip_suffix("ms").and_then(number) {
-        Some(time) if time <= MAX_TIME_MS => Ok(ScriptCommand::At(time)),
-        _ => Err(wrong("error.at", word)),
+    let word = words.expect_word("time")?;
+    match word.text.strip_suffix("ms").and_then(parse_number) {
+        Some(time) if time <= MAX_TIME_MS => Ok(ScriptCommand::SetClock(time)),
+        _ => Err(error_at("error.at", word)),
     }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn parse_time_range(text: &str) -> Option<TimeRange> {
     let (low_text, high_text) = text.split_once("..").unwrap_or((text, text));
 
     let high = parse_duration(high_text)?;
-    let low = if number(low_text).is_some() {
+    let low = if parse_number(low_text).is_some() {
         let unit = high_text.trim_start_matches(|ch: char| ch.is_ascii_digit());
         parse_duration(&format!("{low_text}{unit}"))?
     } else {
@@ -82,8 +82,8 @@ pub(super) fn parse_time_range(text: &str) -> Option<TimeRange> {
 /// Parses `200ms` or `10s` into milliseconds.
 fn parse_duration(text: &str) -> Option<u64> {
     let milliseconds = match text.strip_suffix("ms") {
-        Some(digits) => number(digits)?,
-        None => number(text.strip_suffix('s')?)?.checked_mul(MS_PER_SECOND)?,
+        Some(digits) => parse_number(digits)?,
+        None => parse_number(text.strip_suffix('s')?)?.checked_mul(MS_PER_SECOND)?,
     };
 
     if milliseconds <= MAX_MS { Some(milliseconds) } else { None }

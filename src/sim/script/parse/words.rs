@@ -1,8 +1,8 @@
 //! The words of a command, each with its column, and the simplest things to parse from them.
 
-use crate::model::text::number;
+use crate::model::text::parse_number;
 use crate::model::{Diagnostic, Facts};
-use crate::sim::script::Placed;
+use crate::sim::script::LocatedText;
 
 /// A word of a command.
 #[derive(Clone, Copy, Debug)]
@@ -28,7 +28,7 @@ impl<'a> Iterator for CommandWords<'a> {
     type Item = Word<'a>;
 
     fn next(&mut self) -> Option<Word<'a>> {
-        let rest = self.rest();
+        let rest = self.peek_rest();
         let length = rest.text.find(char::is_whitespace).unwrap_or(rest.text.len());
         if length == 0 {
             return None;
@@ -46,7 +46,7 @@ impl<'a> CommandWords<'a> {
     }
 
     /// Returns the rest of the line, trimmed, without consuming it.
-    pub fn rest(&mut self) -> Word<'a> {
+    pub fn peek_rest(&mut self) -> Word<'a> {
         let remaining = &self.line[self.offset..];
         self.offset += remaining.len() - remaining.trim_start().len();
         Word { text: self.line[self.offset..].trim_end(), column: self.column() }
@@ -58,14 +58,15 @@ impl<'a> CommandWords<'a> {
     }
 
     /// Returns the next word, or an error saying that `what` is missing.
-    pub fn need(&mut self, what: &'static str) -> Result<Word<'a>, Diagnostic> {
-        self.next().ok_or_else(|| Diagnostic::plain("error.missing").with("what", what).at(self.column()))
+    pub fn expect_word(&mut self, what: &'static str) -> Result<Word<'a>, Diagnostic> {
+        self.next()
+            .ok_or_else(|| Diagnostic::from_key("error.missing").with("what", what).at_column(self.column()))
     }
 
     /// Fails if any word is left.
-    pub fn end(&mut self) -> Result<(), Diagnostic> {
+    pub fn expect_end(&mut self) -> Result<(), Diagnostic> {
         match self.next() {
-            Some(word) => Err(wrong("error.too-much", word)),
+            Some(word) => Err(error_at("error.too-much", word)),
             None => Ok(()),
         }
     }
@@ -78,7 +79,7 @@ impl Word<'_> {
     }
 }
 
-impl Placed {
+impl LocatedText {
     /// Borrows the text as one word, even if it contains spaces.
     pub(in crate::sim::script) fn as_word(&self) -> Word<'_> {
         Word { text: &self.text, column: self.column }
@@ -86,8 +87,8 @@ impl Placed {
 }
 
 /// Creates an error about a word, at its column.
-pub fn wrong(key: &'static str, word: Word<'_>) -> Diagnostic {
-    Diagnostic::word(key, word.text).at(word.column)
+pub fn error_at(key: &'static str, word: Word<'_>) -> Diagnostic {
+    Diagnostic::about_word(key, word.text).at_column(word.column)
 }
 
 /// Splits a list at its commas. Each item is trimmed, and keeps its own column.
@@ -103,30 +104,30 @@ pub(super) fn list_items(list: Word<'_>) -> impl Iterator<Item = Word<'_>> {
 
 /// Parses `#2`, which counts from 1.
 pub(super) fn ordinal(word: Word<'_>) -> Result<u64, Diagnostic> {
-    match word.text.strip_prefix('#').and_then(number) {
+    match word.text.strip_prefix('#').and_then(parse_number) {
         Some(nth) if nth > 0 => Ok(nth),
-        _ => Err(wrong("error.place", word)),
+        _ => Err(error_at("error.place", word)),
     }
 }
 
 /// Parses the next word as a number.
-pub(crate) fn need_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
-    let word = words.need("number")?;
-    number(word.text).ok_or_else(|| wrong("error.number", word))
+pub(crate) fn expect_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
+    let word = words.expect_word("number")?;
+    parse_number(word.text).ok_or_else(|| error_at("error.number", word))
 }
 
 /// Parses a positive count, which defaults to 1.
 pub(super) fn count_or_one(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
     let Some(word) = words.next() else { return Ok(1) };
-    number(word.text).filter(|count| *count > 0).ok_or_else(|| wrong("error.count", word))
+    parse_number(word.text).filter(|count| *count > 0).ok_or_else(|| error_at("error.count", word))
 }
 
 /// Consumes the rest of the line, which must not be empty.
-pub fn rest(words: &mut CommandWords<'_>, what: &'static str) -> Result<Placed, Diagnostic> {
-    let Word { text, column } = words.rest();
+pub fn expect_rest(words: &mut CommandWords<'_>, what: &'static str) -> Result<LocatedText, Diagnostic> {
+    let Word { text, column } = words.peek_rest();
     words.offset = words.line.len();
     if text.is_empty() {
-        return Err(Diagnostic::plain("error.missing").with("what", what).at(column));
+        return Err(Diagnostic::from_key("error.missing").with("what", what).at_column(column));
     }
-    Ok(Placed { text: text.into(), column })
+    Ok(LocatedText { text: text.into(), column })
 }

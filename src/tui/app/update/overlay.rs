@@ -4,7 +4,7 @@
 //! state. Whatever it decides, such as a command to run, is performed here, and usually closes it.
 
 use super::{perform, unbound};
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::overlay::prompt::Typed;
@@ -118,7 +118,7 @@ fn choose_in_menu(state: &mut State, command: &UiCommand) {
     lab.notice = None;
     let Some(chosen) = menu.choose(command) else { return };
 
-    let opens_menu = matches!(chosen, UiCommand::Action(Action::Menu(_)));
+    let opens_menu = matches!(chosen, UiCommand::LabCommand(LabCommand::Menu(_)));
     let closed = state.screens.take_overlay();
     perform(state, chosen);
 

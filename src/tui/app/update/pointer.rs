@@ -4,7 +4,7 @@
 //! lab, the first click selects and the second one opens, if there is anything to open.
 
 use super::{cancel_offer, interrupt_command, perform};
-use crate::tui::action::{Action, LinkChoice, UiCommand};
+use crate::tui::action::{LabCommand, LinkChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::binding;
 use crate::tui::app::screens::Screen;
@@ -84,11 +84,11 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
 /// Whether `enter` acts on what this command has selected. Otherwise it would deliver some message.
 fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
     match *command {
-        UiCommand::Action(Action::Link(LinkChoice::Link { .. })) => true,
-        UiCommand::Action(Action::Select(pane, Some(target))) => match target {
+        UiCommand::LabCommand(LabCommand::Link(LinkChoice::Link { .. })) => true,
+        UiCommand::LabCommand(LabCommand::Select(pane, Some(target))) => match target {
             Target::Message(id) => lab.in_flight(id).is_some_and(|flight| lab.is_reachable(flight)),
             Target::Timer(..) => lab.selection.event == Some(target),
-            Target::Moment(_) => pane == Pane::Next,
+            Target::Moment(_) => pane == Pane::InFlight,
             Target::Related(_) | Target::Code(_) | Target::Prospect(_) => true,
             Target::Node(_) | Target::Entry(..) | Target::Branch(_) | Target::Heading(_) => false,
         },

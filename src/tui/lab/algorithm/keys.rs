@@ -1,6 +1,6 @@
 //! What the keys of the algorithm pane do.
 
-use crate::tui::action::{Action, CodeChoice, MenuKind};
+use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use crate::tui::lab::pane::Pane;
@@ -14,9 +14,9 @@ pub fn change_line(lab: &Lab) -> ActionResult {
 /// Offers the featured bugs. In the algorithm, and in a lesson's task, goes to a line that a bug can change.
 pub fn break_rule(lab: &Lab) -> ActionResult {
     let action = if lab.panes.side() == Some(Pane::Algorithm) || lab.mode.task().is_some() {
-        Action::Code(CodeChoice::NextChangeable)
+        LabCommand::Code(CodeChoice::NextChangeable)
     } else {
-        Action::Menu(MenuKind::BreakRule)
+        LabCommand::Menu(MenuKind::BreakRule)
     };
     allow_if(lab.has_bugs(), unless_in_mission(lab, action)?, "algorithm.no-bugs")
 }
@@ -24,5 +24,5 @@ pub fn break_rule(lab: &Lab) -> ActionResult {
 /// Opens the search for a bug, from the algorithm pane.
 pub fn find_bug(lab: &Lab) -> ActionResult {
     require_focus(lab, Pane::Algorithm)?;
-    allow_if(lab.has_bugs(), Action::Menu(MenuKind::FindBug), "algorithm.no-bugs")
+    allow_if(lab.has_bugs(), LabCommand::Menu(MenuKind::FindBug), "algorithm.no-bugs")
 }

@@ -31,7 +31,8 @@ impl Lab {
 
     /// Injects a bug or undoes it, and shows its line.
     pub(crate) fn toggle_bug(&mut self, bug: &'static InjectedBug) {
-        let event = if self.facts.broken.contains(&bug) { Event::Mend(bug) } else { Event::Break(bug) };
+        let event =
+            if self.facts.injected_bugs.contains(&bug) { Event::FixBug(bug) } else { Event::InjectBug(bug) };
         self.pause();
         self.run(event.into());
         if !self.has_refused() {
@@ -81,7 +82,7 @@ impl Lab {
     /// After the run has moved to another step: shows that step, or the line of the bug that it injected or fixed.
     pub(crate) fn follow_step_in_code(&mut self) {
         let line = match self.explained_step().map(|step| &step.event) {
-            Some(Event::Break(bug) | Event::Mend(bug)) => self.line_of(bug),
+            Some(Event::InjectBug(bug) | Event::FixBug(bug)) => self.line_of(bug),
             _ => None,
         };
         match line {

@@ -2,7 +2,7 @@
 
 use super::knowledge;
 use crate::i18n::MessageCatalog;
-use crate::model::{Activity, Answer, NodeId, Request, UiText};
+use crate::model::{Activity, NodeId, Request, RequestStatus, UiText};
 use crate::session::clients::attempts::AttemptRow;
 use crate::tui::lab::Lab;
 use crate::tui::lab::context::Context;
@@ -20,10 +20,10 @@ pub(in crate::tui::lab) fn draw(
     for &(node, card) in cards {
         let Some(request) = request_at(node, cx.lab) else { continue };
         let (outcome, outcome_style) = knowledge(request, cx);
-        let short_outcome = Wording::Short.format(&request.knowledge_text(cx.catalog), cx.catalog);
+        let short_outcome = Wording::Short.format(&request.client_knowledge_text(cx.catalog), cx.catalog);
         shown.push(ShownClient {
             card,
-            subject: request.subject(cx.catalog),
+            subject: request.request_label(cx.catalog),
             outcome,
             short_outcome,
             outcome_style,
@@ -45,13 +45,13 @@ fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
 fn has_news(row: &AttemptRow, lab: &Lab) -> bool {
     let earlier = lab.cache.facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
     let has_ended = !row.request.is_pending() && earlier.is_none_or(Request::is_pending);
-    row.attempt.sent.step == lab.facts.step || has_ended
+    row.attempt.sent_at.step == lab.facts.step || has_ended
 }
 
 /// The request that a node's round in the tracker serves.
 fn tracked_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let round = lab.tracked_round().filter(|round| round.is_open() || round.has_just_passed())?;
-    let ticket = round.ticket.filter(|_| round.node == Some(node))?;
+    let round = lab.tracked_round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
+    let ticket = round.ticket.filter(|_| round.owner == Some(node))?;
     let mut taken = lab.cache.requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
     taken.rfind(|row| row.node() == node && row.request.ticket == ticket)
 }
@@ -65,19 +65,20 @@ fn is_rejected(row: &AttemptRow) -> bool {
 fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     let facts = &lab.facts;
     let newest_first = || lab.cache.requests.iter().rev();
-    let is_current = |request: &AttemptRow| !is_rejected(request) || request.attempt.sent.step == facts.step;
+    let is_current =
+        |request: &AttemptRow| !is_rejected(request) || request.attempt.sent_at.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;
 
-    let last_sent = newest_first().find(|request| request.node() == node)?.attempt.sent;
-    let is_present = match request.attempt.answer {
-        Answer::Nothing | Answer::Unknown => !request.is_retried,
-        Answer::Refused(_) if is_rejected(request) => true,
-        Answer::Told(ref reply) if reply.when < last_sent => false,
-        Answer::Refused(_) | Answer::Told(_) => {
+    let last_sent = newest_first().find(|request| request.node() == node)?.attempt.sent_at;
+    let is_present = match request.attempt.status {
+        RequestStatus::Pending | RequestStatus::Unknown => !request.is_retried,
+        RequestStatus::Refused(_) if is_rejected(request) => true,
+        RequestStatus::Acknowledged(ref reply) if reply.received_at < last_sent => false,
+        RequestStatus::Refused(_) | RequestStatus::Acknowledged(_) => {
             let last_taken = newest_first().find(|request| !is_rejected(request))?;
             last_taken.node() == node
                 || !facts.holds_elections()
-                || facts.node(node)?.activity() == Activity::Leads
+                || facts.node(node)?.activity() == Activity::Leading
         }
     };
     is_present.then_some(request)
@@ -86,6 +87,6 @@ fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
 impl Lab {
     /// The number of the request above a node's card, from 1, and what its client knows.
     pub fn client_at(&self, node: NodeId, catalog: &MessageCatalog) -> Option<(u64, UiText)> {
-        request_at(node, self).map(|request| (request.number, request.knowledge_text(catalog)))
+        request_at(node, self).map(|request| (request.number, request.client_knowledge_text(catalog)))
     }
 }

@@ -142,8 +142,8 @@ fn draw_title(painter: &mut Painter<'_>, half: Rect, side: &Side<'_>, parts: Par
 /// Draws the other run like the user's, except that nothing in it can be selected.
 fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab: &Lab) {
     let Some((twin, other)) = lab.session.twin().zip(lab.compared_run.as_ref()) else { return };
-    let before_key = Timeline::of(lab.session.history()).id(lab.cache.trail.recent_after);
-    let before_key = before_key.and_then(|moment| twin.moment(moment)).unwrap_or(0);
+    let before_key = Timeline::of(lab.session.history()).moment_id(lab.cache.trail.recent_after);
+    let before_key = before_key.and_then(|moment| twin.counterpart_of(moment)).unwrap_or(0);
 
     let map = map::scene(&other.diagram, &other.table, None);
     let scene = LaneScene {
@@ -155,7 +155,7 @@ fn draw_other_picture(painter: &mut Painter<'_>, area: Rect, card_rows: u16, lab
         has_results: true,
         prefers_trail: true,
         has_wall_between_cards: true,
-        loss: twin.history().present().loss(),
+        loss: twin.history().cluster().loss_percent(),
         facts: Some(&other.facts),
         ..LaneScene::new(&map)
     };

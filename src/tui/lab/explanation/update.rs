@@ -1,56 +1,57 @@
 //! The pane with the full explanation: asks questions, follows links to other events, and returns from them.
 //!
-//! The pane is `Pane::Now`. It works like a browser. Each explanation that is opened pushes the one before it onto a
+//! The pane is `Pane::Explanation`. It works like a browser. Each explanation that is opened pushes the one before it onto a
 //! stack, and `esc` returns to that one.
 
 use super::{Explained, Explanation};
 use crate::model::{NodeId, UiText};
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::pane::{Pane, Target};
 use crate::tui::widgets::hit_map::HitMap;
 use crate::why::question::Question;
-use crate::why::{Findings, Past, Place, Subject};
+use crate::why::{CausalHistory, StateLocation, Subject, WhyAnswer};
 
 impl Lab {
     /// Explains the selected step of the sequence diagram, or else the one that the words are about.
     pub fn explain(&mut self) {
-        let mut past = Past::new(self.session.history());
-        let timeline = &past.trail;
-        let selected = self.selected_step().and_then(|step| timeline.number(step));
+        let mut past = CausalHistory::new(self.session.history());
+        let timeline = &past.timeline;
+        let selected = self.selected_step().and_then(|step| timeline.step_number_of(step));
         if let Some(number) = selected
             && self.explained_step().is_none_or(|step| step.number != number)
         {
             let explained = Explained::of(number, &mut past);
             self.push_explanation(explained);
         }
-        self.focus(Pane::Now);
+        self.focus(Pane::Explanation);
     }
 
     /// Answers a question in the explanation pane.
     pub fn ask(&mut self, question: Question) {
-        let answer = question.answer(&mut Past::new(self.session.history()), &self.facts);
+        let answer = question.answer(&mut CausalHistory::new(self.session.history()), &self.facts);
         self.show_answer(question.text, answer);
     }
 
     /// Explains how an entry came into a node's log.
     pub(crate) fn explain_entry(&mut self, node: NodeId, index: u64) {
-        let Some(log) = self.facts.profile.log else { return };
-        let question = Place::Of(node, log.index(index)).text(self.facts.node(node));
+        let Some(log) = self.facts.profile.log_field else { return };
+        let question = StateLocation::Field(node, log.index(index)).text(self.facts.node(node));
         let subject = Subject::Part(node, log.index(index));
 
-        match subject.answer(&mut Past::new(self.session.history()), &self.facts) {
+        match subject.answer(&mut CausalHistory::new(self.session.history()), &self.facts) {
             Ok(answer) => self.show_answer(question, answer),
-            Err(error) => self.refuse(error.what),
+            Err(error) => self.refuse(error.message),
         }
     }
 
     /// Shows an answer. It starts a new stack, with only the current step below it.
-    fn show_answer(&mut self, question: UiText, answer: Findings) {
-        let explained = Explained::answered(question, answer, &mut Past::new(self.session.history()));
+    fn show_answer(&mut self, question: UiText, answer: WhyAnswer) {
+        let explained =
+            Explained::answered(question, answer, &mut CausalHistory::new(self.session.history()));
         self.reset_explanation();
         self.push_explanation(explained);
-        self.focus(Pane::Now);
+        self.focus(Pane::Explanation);
     }
 
     /// Selects the next or previous link if it is visible, and otherwise scrolls.
@@ -65,10 +66,10 @@ impl Lab {
 
         if next.is_some_and(|index| is_link_visible(index, hit_map)) {
             self.explanation.selected = next;
-        } else if by < 0 && self.panes.scroll(Pane::Now) == 0 {
+        } else if by < 0 && self.panes.scroll(Pane::Explanation) == 0 {
             self.explanation.selected = None;
         } else {
-            self.scroll(Pane::Now, by, hit_map);
+            self.scroll(Pane::Explanation, by, hit_map);
         }
     }
 
@@ -76,7 +77,10 @@ impl Lab {
     pub fn follow_link(&mut self) {
         let Explanation { explained, selected, .. } = &self.explanation;
         if let Some(link) = selected.and_then(|index| explained.links.get(index)) {
-            self.push_explanation(Explained::of(link.number, &mut Past::new(self.session.history())));
+            self.push_explanation(Explained::of(
+                link.number,
+                &mut CausalHistory::new(self.session.history()),
+            ));
         }
     }
 
@@ -92,13 +96,13 @@ impl Lab {
         let closed = self.replace_explanation(earlier);
         let was_asked = closed.question.is_some() || self.selected_step().is_some();
         if was_asked && self.explanation.back_stack.is_empty() {
-            self.focus(Pane::Next);
+            self.focus(Pane::InFlight);
         }
     }
 
     /// Shows an explanation from its top, and returns the one that was shown until now.
     fn replace_explanation(&mut self, explained: Explained) -> Explained {
-        self.panes.reset_scroll(Pane::Now);
+        self.panes.reset_scroll(Pane::Explanation);
         self.explanation.selected = None;
         std::mem::replace(&mut self.explanation.explained, explained)
     }
@@ -106,5 +110,6 @@ impl Lab {
 
 /// A link is visible if the last frame has made it clickable.
 fn is_link_visible(index: usize, hit_map: &HitMap) -> bool {
-    hit_map.offers(&UiCommand::Action(Action::Select(Pane::Now, Some(Target::Related(index)))))
+    hit_map
+        .offers(&UiCommand::LabCommand(LabCommand::Select(Pane::Explanation, Some(Target::Related(index)))))
 }

@@ -1,14 +1,14 @@
 //! Shows the account of the last key: its explanation below the picture, and all of it, with its causes and effects, in a
 //! pane.
 //!
-//! An [`Account`] lists what a node did in one step, as *statements*, each with the rule of the paper that it followed.
+//! An [`StepDescription`] lists what a node did in one step, as *statements*, each with the rule of the paper that it followed.
 //! The *explanation* is a few sentences chosen from it. The pane can also show the answer to a question that the user
 //! has asked, with *links* to the steps that are its evidence, causes or effects.
 
 use super::{Related, Relation};
-use crate::account::{Account, Explanation, Statement, Weight};
+use crate::account::{Explanation, Statement, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::wrap_looks;
+use crate::i18n::text_layout::wrap_styled;
 use crate::protocol::news::{can_campaign, elects_by_ballot};
 use crate::session::describe;
 use crate::sim::{Simulation, Step};
@@ -46,27 +46,27 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Co
             painter.put(row, (x, row.y), cx.theme.glyphs.more, cx.theme.dim);
         }
     }
-    record_click(painter, area, Pane::Now, None);
+    record_click(painter, area, Pane::Explanation, None);
 }
 
 /// The rows that the whole explanation takes, even while it waits for its messages.
 pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
     let explanation = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none());
     let spans = explanation.map_or_else(|| sentences(cx), |explanation| styled(explanation, None, cx));
-    caption_lines(cx, columns).len() + wrap_looks(&spans.concat(), columns).len()
+    caption_lines(cx, columns).len() + wrap_styled(&spans.concat(), columns).len()
 }
 
 /// The caption that a script gives the step. It gets its rows before the explanation does.
 fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
     let caption = cx.lab.caption().unwrap_or_default();
-    caption.lines().flat_map(|line| wrap_looks(&[(line.to_string(), cx.theme.accent)], columns)).collect()
+    caption.lines().flat_map(|line| wrap_styled(&[(line.to_string(), cx.theme.accent)], columns)).collect()
 }
 
 /// Wraps the explanation. If it does not fit, the sent messages are left out, and then its least important sentence.
 /// If even the outcome would be cut off, its short form stands alone.
 fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
-    let mut lines = wrap_looks(&sentences(cx).concat(), columns);
+    let mut lines = wrap_styled(&sentences(cx).concat(), columns);
     let Some(explanation) = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none()) else {
         return lines;
     };
@@ -78,12 +78,12 @@ fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Span
     {
         explanation.to_mut().sentences.pop();
         explanation.to_mut().ends_with_violation = false;
-        lines = wrap_looks(&styled(&explanation, None, cx).concat(), columns);
+        lines = wrap_styled(&styled(&explanation, None, cx).concat(), columns);
     }
 
     for omitted in [None, explanation.dispensable] {
         if lines.len() > usize::from(area.height) {
-            lines = wrap_looks(&styled(&explanation, omitted, cx).concat(), columns);
+            lines = wrap_styled(&styled(&explanation, omitted, cx).concat(), columns);
         }
     }
 
@@ -91,7 +91,7 @@ fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Span
         && let Some(gist) = &explanation.gist
         && is_outcome_cut_off(&explanation, area, cx.catalog)
     {
-        return wrap_looks(&[(gist.render(cx.catalog), outcome_style(gist.weight, cx))], columns);
+        return wrap_styled(&[(gist.render(cx.catalog), outcome_style(gist.weight, cx))], columns);
     }
 
     // In a single row, the start of another sentence would say nothing.
@@ -99,7 +99,7 @@ fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Span
         && lines.len() > 1
         && let Some(outcome) = explanation.sentences.get(explanation.outcome)
     {
-        return wrap_looks(&[(outcome.render(cx.catalog), outcome_style(outcome.weight, cx))], columns);
+        return wrap_styled(&[(outcome.render(cx.catalog), outcome_style(outcome.weight, cx))], columns);
     }
     lines
 }
@@ -108,7 +108,7 @@ fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Span
 fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCatalog) -> bool {
     let kept = (0..=explanation.outcome).filter(|index| Some(*index) != explanation.dispensable);
     let text = catalog.join_sentences(kept.map(|index| explanation.sentences[index].render(catalog)));
-    wrap_looks(&[(text, Style::default())], area.width.into()).len() > usize::from(area.height)
+    wrap_styled(&[(text, Style::default())], area.width.into()).len() > usize::from(area.height)
 }
 
 /// The sentences of the explanation, in the order of events.
@@ -129,7 +129,7 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
 
     // The detailed level also says what the step sent.
     if catalog.language.is_detailed() && explanation.first_step == lab.facts.step {
-        let sent = lab.cache.narration.account().and_then(|account| account.sent(catalog));
+        let sent = lab.cache.narration.description().and_then(|description| description.sent(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
@@ -181,7 +181,7 @@ fn start_advice(cx: Context<'_>) -> String {
 
     // The protocol's own text is about a cluster that starts with empty disks.
     let setup = cx.lab.session.setup();
-    let starts_empty = setup.plants.is_empty() && setup.recording.is_none();
+    let starts_empty = setup.given_state.is_empty() && setup.recording.is_none();
     let uses_protocol_text = starts_empty && next_node.is_some() && cx.catalog.has(&protocol_key);
     let first_to_time_out = cx.lab.session.first_to_time_out();
     if uses_protocol_text && cx.lab.facts.has_leaders() && first_to_time_out.len() > 1 {
@@ -196,17 +196,17 @@ fn start_advice(cx: Context<'_>) -> String {
 }
 
 /// The whole account of a step: each thing that its node did with the source of the rule, the main one in bold.
-fn account_spans(account: &Account, cx: Context<'_>) -> Spans {
+fn description_spans(description: &StepDescription, cx: Context<'_>) -> Spans {
     let Context { theme, catalog, .. } = cx;
     let mut spans = Spans::new();
-    for violation in account.step.violations() {
-        spans.push((spaced(&describe::broken(violation, catalog), catalog), theme.bad));
+    for violation in description.step.violations() {
+        spans.push((spaced(&describe::violation(violation, catalog), catalog), theme.bad));
     }
 
-    let chosen = account.chosen.iter().map(|chosen| &chosen.statement);
-    let statements: Vec<&Statement> = account.actions.iter().chain(chosen).collect();
+    let chosen = description.chosen.iter().map(|chosen| &chosen.statement);
+    let statements: Vec<&Statement> = description.actions.iter().chain(chosen).collect();
     for (index, statement) in statements.iter().enumerate() {
-        let is_main = std::ptr::eq(*statement, account.main());
+        let is_main = std::ptr::eq(*statement, description.main());
         for (position, text) in statement.sentences(catalog).iter().enumerate() {
             let style =
                 if is_main && position == 0 { outcome_style(statement.weight, cx) } else { theme.text };
@@ -220,27 +220,27 @@ fn account_spans(account: &Account, cx: Context<'_>) -> Spans {
     }
 
     if statements.is_empty() {
-        spans.push((spaced(&describe::event(&account.step, catalog), catalog), theme.strong));
+        spans.push((spaced(&describe::event(&description.step, catalog), catalog), theme.strong));
     }
-    spans.extend(account.sent(catalog).map(|sent| (sent, theme.dim)));
+    spans.extend(description.sent(catalog).map(|sent| (sent, theme.dim)));
     spans
 }
 
 /// The source of a statement's rule. Neighbors from one section share it, unless the rules' names are shown too.
 fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> Option<String> {
     let rule = statement.rule?;
-    let source = crate::session::describe::source(rule, cx.catalog);
+    let source = crate::session::describe::rule_source(rule, cx.catalog);
     if cx.catalog.language.is_detailed() {
         return Some(format!("{source} {} {}", cx.theme.glyphs.dot, rule.name));
     }
 
-    let is_shared = next.and_then(|next| next.rule).is_some_and(|next| next.cite == rule.cite);
+    let is_shared = next.and_then(|next| next.rule).is_some_and(|next| next.citation == rule.citation);
     if is_shared { None } else { Some(source) }
 }
 
 /// What a step that has not happened yet would do, in one sentence.
 pub fn result(step: &Step, after: &dyn Simulation, cx: Context<'_>) -> String {
-    Account::of_preview(cx.lab.session.history(), step, after).summary(cx.catalog)
+    StepDescription::of_preview(cx.lab.session.history(), step, after).summary(cx.catalog)
 }
 
 /// The title of the pane with the full explanation.
@@ -304,13 +304,15 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
     }
 
     // The account of the explained step is cached.
-    let Some(account) = shown.account.as_ref().or(lab.cache.narration.account()) else { return };
-    if !account.actions.is_empty()
-        && let Some(event) = account.event_in_full(catalog)
+    let Some(description) = shown.step_description.as_ref().or(lab.cache.narration.description()) else {
+        return;
+    };
+    if !description.actions.is_empty()
+        && let Some(event) = description.event_in_full(catalog)
     {
         rows.paragraph(&event, theme.dim);
     }
-    rows.spans(&account_spans(account, cx));
+    rows.spans(&description_spans(description, cx));
 }
 
 /// Begins a new part of the pane.
@@ -350,9 +352,9 @@ fn add_link(cx: Context<'_>, link: &Related, style: Style, rows: &mut TextRows) 
         Relation::Evidence => glyphs.dot,
         Relation::Effect => glyphs.arrow,
     };
-    let description = match &link.account {
+    let description = match &link.step_description {
         Some(account) => account.changes(catalog),
-        None => describe::together(link.what.iter().map(|text| catalog.format(text)), catalog),
+        None => describe::join_with_and(link.description.iter().map(|text| catalog.format(text)), catalog),
     };
     let moment =
         if link.number == 0 { catalog.get("pane.timeline-start").into() } else { link.number.to_string() };

@@ -5,7 +5,7 @@
 //! A hint is a catalog key with arguments. Many have a second key with `select-` in its name, for when the user must
 //! first select the node that the hint is about.
 
-use crate::model::{Activity, Answer, Datum, Log, NodeFacts, NodeId, NodeSet, Recovery, UiText};
+use crate::model::{Activity, Datum, Log, NodeFacts, NodeId, NodeSet, RecoveryStep, RequestStatus, UiText};
 use crate::protocol::news;
 use crate::tui::lab::Lab;
 use crate::tui::lab::requests::serves;
@@ -29,25 +29,29 @@ pub(super) const MESSAGE_KEYS_HINT: &str = "hint.election-message";
 
 /// Whether a log has all entries of `prefix`, and more.
 fn extends(log: &Log, prefix: &Log) -> bool {
-    log.last_index() > prefix.last_index() && log.common(prefix) == prefix.last_index()
+    log.last_index() > prefix.last_index() && log.common_prefix_len(prefix) == prefix.last_index()
 }
 
 impl Lab {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
         let config = &self.facts.config;
-        let running = config.proposers().without(self.facts.down().or(self.facts.paused()));
+        let running = config.proposers().without(self.facts.down().union(self.facts.paused()));
         let is_missing_proposer =
             |node| config.has_separate_roles() && running.is_empty() && config.proposers().contains(node);
 
-        Some(match self.facts.recovery_preferring(self.restart_target())? {
-            Recovery::Restart(node) if is_missing_proposer(node) => {
+        Some(match self.facts.first_recovery_step_preferring(self.restart_target())? {
+            RecoveryStep::Restart(node) if is_missing_proposer(node) => {
                 self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
             }
-            Recovery::Resume(node) if is_missing_proposer(node) => node_hint("hint.resume-proposer", node),
-            Recovery::Restart(node) => self.restart_hint(node, "hint.no-majority", "hint.select-no-majority"),
-            Recovery::Resume(node) => node_hint("hint.resume", node),
-            Recovery::Heal => "hint.heal".into(),
+            RecoveryStep::Resume(node) if is_missing_proposer(node) => {
+                node_hint("hint.resume-proposer", node)
+            }
+            RecoveryStep::Restart(node) => {
+                self.restart_hint(node, "hint.no-majority", "hint.select-no-majority")
+            }
+            RecoveryStep::Resume(node) => node_hint("hint.resume", node),
+            RecoveryStep::Heal => "hint.heal".into(),
         })
     }
 
@@ -57,7 +61,7 @@ impl Lab {
             Some(hint)
         } else if self.facts.has_cuts() {
             None
-        } else if !self.facts.slow.is_empty() && self.ready_event().is_none() {
+        } else if !self.facts.slow_links.is_empty() && self.ready_event().is_none() {
             Some("hint.slow".into())
         } else if let Some(successor) = self.successor() {
             Some(node_hint("hint.successor", successor))
@@ -93,7 +97,7 @@ impl Lab {
     fn election_hint(&self) -> Option<UiText> {
         let facts = &self.facts;
         let has_had_one_leader =
-            facts.holds_elections() && facts.clients.service.leaderships().take(2).count() == 1;
+            facts.holds_elections() && facts.clients.availability.leaderships().take(2).count() == 1;
         if !has_had_one_leader || facts.newest_leader().is_some() || self.server().is_some() {
             return None;
         }
@@ -117,7 +121,7 @@ impl Lab {
 
         let index = log.last_index();
         let is_of_earlier_term = log.term_at(index)? < leader.epoch;
-        if index == 0 || !is_of_earlier_term || leader.is_final(index) || !serves(leader) {
+        if index == 0 || !is_of_earlier_term || leader.knows_committed(index) || !serves(leader) {
             return None;
         }
 
@@ -129,16 +133,18 @@ impl Lab {
     /// A node that could propose the single value, because the last proposer is down and no node knows a decision.
     pub(crate) fn successor(&self) -> Option<NodeId> {
         let facts = &self.facts;
-        let (_, request) = facts.clients.newest().next()?;
+        let (_, request) = facts.clients.newest_first().next()?;
 
-        let decides_one_value = facts.profile.purpose.one;
+        let decides_one_value = facts.profile.liveness.is_single_decree;
         let is_proposer_down = facts.down().contains(request.node);
         if !decides_one_value || !is_proposer_down {
             return None;
         }
 
-        let are_all_passive =
-            facts.nodes.iter().all(|node| matches!(node.status.doing, Activity::Down | Activity::Rests));
+        let are_all_passive = facts
+            .nodes
+            .iter()
+            .all(|node| matches!(node.status.activity, Activity::Down | Activity::Following));
         if !are_all_passive || self.server().is_none() {
             return None;
         }
@@ -149,16 +155,17 @@ impl Lab {
     /// know the decision. The selected node is preferred.
     fn rival(&self) -> Option<NodeId> {
         let facts = &self.facts;
-        let decides_one_value = facts.profile.purpose.one;
+        let decides_one_value = facts.profile.liveness.is_single_decree;
         if !decides_one_value || facts.config.has_separate_roles() || facts.clients.len() != 1 {
             return None;
         }
-        let proposals = facts.messages.iter().filter(|flight| flight.message().kind().line == "propose");
+        let proposals =
+            facts.messages.iter().filter(|flight| flight.message().kind().script_name == "propose");
         if proposals.count() < facts.nodes.len() {
             return None;
         }
 
-        let (_, request) = facts.clients.newest().next()?;
+        let (_, request) = facts.clients.newest_first().next()?;
         let mut selected_first = facts.node(self.selection.node).into_iter().chain(&facts.nodes);
         selected_first.find(|node| node.id != request.node && serves(node)).map(|node| node.id)
     }
@@ -171,8 +178,9 @@ impl Lab {
             return self.request_hint(stranded, "hint.minority", "hint.select-minority");
         }
 
-        let last_recipient = facts.clients.newest().next().map(|(_, request)| request.node);
-        let Some(leader) = facts.leaders().find(|leader| serves(leader) && facts.leads_majority(leader))
+        let last_recipient = facts.clients.newest_first().next().map(|(_, request)| request.node);
+        let Some(leader) =
+            facts.leaders().find(|leader| serves(leader) && facts.reaches_majority_of_followers(leader))
         else {
             // Where a request starts the election, waiting is of no use.
             return match facts.nodes.iter().find(|node| serves(node) && !facts.is_in_minority(node)) {
@@ -193,8 +201,8 @@ impl Lab {
 
     /// Whether one of the latest requests went to this node and has no answer.
     fn has_waiting_client(&self, node: NodeId) -> bool {
-        let mut recent = self.facts.clients.newest().take(RECENT_REQUESTS);
-        recent.any(|(_, request)| request.node == node && matches!(request.answer, Answer::Nothing))
+        let mut recent = self.facts.clients.newest_first().take(RECENT_REQUESTS);
+        recent.any(|(_, request)| request.node == node && matches!(request.status, RequestStatus::Pending))
     }
 
     /// A leader on the minority side of a partition.
@@ -217,7 +225,7 @@ impl Lab {
             .facts
             .nodes
             .iter()
-            .filter(|node| self.facts.arrives(leader.id, node.id) && node.epoch == leader.epoch);
+            .filter(|node| self.facts.can_deliver(leader.id, node.id) && node.epoch == leader.epoch);
         let longer = reached.filter(|node| node.log().is_some_and(|log| extends(&log, &leader_log)));
         let followers: NodeSet = longer.map(|node| node.id).collect();
         (!followers.is_empty()).then_some(SurplusEntry { leader: leader.id, followers })
@@ -226,6 +234,6 @@ impl Lab {
 
 /// A node's log, unless that consists of slots, which have no terms and need no repair.
 fn log_of_entries(node: &NodeFacts) -> Option<Log> {
-    let Datum::Entries(entries) = node.read(node.profile.log?.whole()) else { return None };
+    let Datum::Entries(entries) = node.read(node.profile.log_field?.whole()) else { return None };
     Some(entries.log().clone())
 }

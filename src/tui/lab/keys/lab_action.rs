@@ -1,6 +1,6 @@
 //! The list of the lab's actions. Menus, buttons and the footer refer to a row of [`ROWS`] by its [`LabAction`].
 
-use super::{KeyAction, ROWS};
+use super::{ActionRow, ROWS};
 
 /// Declares the actions with their names.
 macro_rules! lab_actions {
@@ -71,7 +71,7 @@ lab_actions! {
     Size = "size",
     Protocol = "protocol",
     BothProtocols = "both-protocols",
-    Logs = "logs",
+    EditLogs = "logs",
     ChooseOptions = "choose-options",
     Read = "read",
     PauseNode = "pause-node",
@@ -114,7 +114,7 @@ impl LabAction {
     }
 
     /// The action's row in the table.
-    pub fn row(self) -> &'static KeyAction {
+    pub fn row(self) -> &'static ActionRow {
         &ROWS[self as usize]
     }
 

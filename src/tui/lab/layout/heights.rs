@@ -3,7 +3,9 @@
 use super::LaneRows;
 use crate::diagram::areas::Area;
 use crate::diagram::free_rows::FreeRows;
-use crate::diagram::map::{LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_seats, ring_height};
+use crate::diagram::map::{
+    LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_card_areas, ring_height,
+};
 use crate::tui::lab::pane::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
@@ -177,7 +179,7 @@ impl Heights {
             .map(|table| Heights::with_cards(LAB_CARD_ROWS, table, screen, &needs, panes, None));
         choices.find(|rows| {
             let area = Area { columns, rows: rows.cluster - frame, ..Area::default() };
-            lab_seats(area, needs.nodes, USUAL_CAPTION).is_some()
+            lab_card_areas(area, needs.nodes, USUAL_CAPTION).is_some()
         })
     }
 
@@ -250,7 +252,7 @@ impl Heights {
 
 /// The rows that the timeline wants after its first one. Unless it has the focus, they grow with the screen.
 fn extra_branch_rows(screen: Rect, panes: &Panes) -> u16 {
-    if panes.focus() == Pane::Time {
+    if panes.focus() == Pane::Timeline {
         FOCUSED_BRANCH_ROWS
     } else {
         (screen.height / 12).saturating_sub(1).min(MAX_BRANCH_ROWS)

@@ -5,8 +5,8 @@ use crate::lesson::mission::way::is_same_move;
 use crate::model::{Event, UiText};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
-use crate::sim::script::resolve::line_of;
-use crate::tui::action::{Action, MenuKind, UiCommand};
+use crate::sim::script::resolve::command_of;
+use crate::tui::action::{LabCommand, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
 use crate::tui::lab::pane::{Pane, Target};
@@ -24,7 +24,7 @@ pub(super) struct Arrivals {
 impl Arrivals {
     /// Presses `→` in a copy of the run, which has no recorded steps ahead.
     pub fn after(run: &Session) -> Arrivals {
-        let mut copy = run.past(run.history().cursor());
+        let mut copy = run.copy_until(run.history().cursor());
         let mut events = Vec::new();
         for _ in 0..MAX_PHASES {
             let facts = copy.facts();
@@ -32,10 +32,10 @@ impl Arrivals {
                 return Arrivals { events, are_all: true };
             }
 
-            let plan = copy.plan_shown_phase(0, &[]);
+            let plan = copy.plan_phase_for_screen(0, &[]);
             let phase = plan.steps.iter().map(|step| step.event.clone());
             let only_arrives = phase.clone().all(|event| matches!(event, Event::Deliver(_) | Event::Drop(_)));
-            if !only_arrives || copy.play(&plan).is_err() {
+            if !only_arrives || copy.apply_plan(&plan).is_err() {
                 break;
             }
             events.extend(phase);
@@ -54,7 +54,7 @@ impl Lab {
         let subject = self.subject_of(event);
         match subject {
             Some(node @ Target::Node(_)) => self.select(self.panes.focus(), Some(node)),
-            Some(pending) => self.select(Pane::Next, Some(pending)),
+            Some(pending) => self.select(Pane::InFlight, Some(pending)),
             None => {}
         }
 
@@ -64,11 +64,11 @@ impl Lab {
             Event::Drop(_) => key("d"),
             Event::Crash(_) => key("k"),
             Event::Restart(_) => key("r"),
-            Event::Fire(..) if subject.is_some() => key("t"),
+            Event::Timeout(..) if subject.is_some() => key("t"),
             Event::Request(..) if self.is_selected_up() => UiText::plain("mission.offer-request"),
             _ => self.menu_or_command(event, runner),
         };
-        offer.with("move", runner.move_phrase(event, self.session.present()))
+        offer.with("move", runner.move_phrase(event, self.session.cluster()))
     }
 
     /// The message or the node that must be selected for the key of a move.
@@ -77,7 +77,7 @@ impl Lab {
             Event::Deliver(id) | Event::Drop(id) => Some(Target::Message(*id)),
             Event::Crash(node) | Event::Restart(node) | Event::Request(node, _) => Some(Target::Node(*node)),
             // `t` fires the first timer of a node.
-            Event::Fire(node, timer, None) => {
+            Event::Timeout(node, timer, None) => {
                 let (first, _) = self.facts.node(*node)?.timers.first()?;
                 (first == timer).then_some(Target::Node(*node))
             }
@@ -98,7 +98,7 @@ impl Lab {
                 UiText::plain("mission.offer-network").with("item", label)
             }
             None => {
-                let command = line_of(event, self.session.present());
+                let command = command_of(event, self.session.cluster());
                 UiText::plain("mission.offer-command").with("command", command.to_string())
             }
         }
@@ -108,10 +108,12 @@ impl Lab {
     pub(crate) fn offered_item(&self, items: &[MenuItem]) -> Option<usize> {
         let offered = self.offered_move()?;
         items.iter().position(|item| match &item.command {
-            UiCommand::Action(Action::Run(command)) if *offered == Event::Heal(None) => {
+            UiCommand::LabCommand(LabCommand::Run(command)) if *offered == Event::Heal(None) => {
                 *command == self.heal_command()
             }
-            UiCommand::Action(Action::Run(ScriptCommand::Event(event))) => is_same_move(event, offered),
+            UiCommand::LabCommand(LabCommand::Run(ScriptCommand::Event(event))) => {
+                is_same_move(event, offered)
+            }
             _ => false,
         })
     }

@@ -8,7 +8,7 @@ use crate::lesson::Runner;
 use crate::lesson::markup::Block;
 use crate::lesson::mission::MissionProgress;
 use crate::model::UiText;
-use crate::session::describe::sentences;
+use crate::session::describe::join_sentences;
 use crate::sim::script::ScriptCommand;
 use crate::tui::app::State;
 use crate::tui::lab::mode::{Mode, Task};
@@ -38,7 +38,7 @@ pub fn follow(state: &mut State) {
     }
     let (reached_before, in_order_before) = (before.reached_count(), before.reached);
     let kept_before = before.kept_goals();
-    runner.judge(&lab.session);
+    runner.check_lent_run(&lab.session);
 
     let in_order = runner.mission_progress().map_or(0, |progress| progress.reached);
     let status = status(runner, lab, columns);
@@ -77,7 +77,7 @@ pub fn follow(state: &mut State) {
                 // A small screen cuts off the end, and the next goal is shown again anyway.
                 let reached = UiText::plain("mission.reached").with("number", in_order);
                 let [reached, credit] = [reached, text].map(|text| runner.language.catalog().format(&text));
-                *news = sentences([reached, credit, status.line.clone()].into_iter());
+                *news = join_sentences([reached, credit, status.line.clone()].into_iter());
             }
             notice => *notice = Some(Notice::Hint(text)),
         }
@@ -153,7 +153,7 @@ fn about_goal(key: &'static str, runner: &Runner) -> UiText {
 }
 
 fn goal_text(runner: &Runner) -> String {
-    runner.aims().get(runner.goal_index()).map(|(blocks, _)| with_backticks(blocks)).unwrap_or_default()
+    runner.conditions().get(runner.goal_index()).map(|(blocks, _)| with_backticks(blocks)).unwrap_or_default()
 }
 
 /// A text of the lesson in the notation of the lab's hints, which have their keys between backticks.
@@ -162,8 +162,8 @@ pub(super) fn with_backticks(blocks: &[Block]) -> String {
     for block in blocks {
         let spans = block.spans.iter().map(|span| {
             // The lab is open already, so the key that opens it is left out.
-            let key = span.words.strip_prefix("tab ").unwrap_or(&span.words);
-            if span.style.key { format!("`{key}`") } else { span.words.clone() }
+            let key = span.text.strip_prefix("tab ").unwrap_or(&span.text);
+            if span.style.key { format!("`{key}`") } else { span.text.clone() }
         });
         paragraphs.push(spans.collect::<String>());
     }
@@ -199,7 +199,7 @@ pub(crate) fn undo(state: &mut State) {
         lab.undo();
         // The key may have changed the branch, and with it the past of the goal.
         if runner.is_chained() {
-            runner.judge(&lab.session);
+            runner.check_lent_run(&lab.session);
         }
     }
 

@@ -1,7 +1,7 @@
 //! The key that plays the run to an outcome.
 
-use crate::search::outlook::ProspectStatus;
-use crate::tui::action::Action;
+use crate::search::outlook::OutcomeStatus;
+use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use crate::tui::lab::pane::Pane;
@@ -10,21 +10,21 @@ use crate::tui::lab::story::keys::watch;
 /// Plays the run that a search, a verdict or the selected outcome leads to.
 pub fn play_found(lab: &Lab) -> ActionResult {
     if let Some(task) = &lab.searches.condition {
-        return allow_if(task.has_found(), Action::PlayFound, "notice.no-prospect");
+        return allow_if(task.has_found(), LabCommand::PlayFound, "notice.no-prospect");
     }
     if lab.panes.focus() == Pane::Verdicts {
         return watch(lab);
     }
 
     require_focus(lab, Pane::Outlook)?;
-    allow_if(has_run_to_outcome(lab), unless_in_mission(lab, Action::PlayProspect)?, "notice.no-prospect")
+    allow_if(has_run_to_outcome(lab), unless_in_mission(lab, LabCommand::PlayProspect)?, "notice.no-prospect")
 }
 
 /// Whether the bounded search or the exact outlook knows a run that leads to the selected outcome.
 fn has_run_to_outcome(lab: &Lab) -> bool {
     if let Some(index) = lab.selected_outlook_row()
         && let Some(outlook) = lab.outlook()
-        && matches!(outlook.standings[index], ProspectStatus::Can(_))
+        && matches!(outlook.statuses[index], OutcomeStatus::Reachable(_))
     {
         return true;
     }

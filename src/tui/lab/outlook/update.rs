@@ -3,13 +3,13 @@
 use super::CachedOutlook;
 use crate::model::UiText;
 use crate::search;
-use crate::search::exact::Finding;
+use crate::search::exact::ItemVerdict;
 use crate::search::outlook::OutlookSearch;
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::pane::Pane;
-use crate::tui::lab::poll::Poll;
+use crate::tui::lab::poll::WorkStatus;
 
 /// A way to lose an entry that needs a new run, in which every message carries a single entry (`batch=1`).
 struct LossInNewRun {
@@ -37,12 +37,12 @@ impl Lab {
     fn commands_to_selected_outcome(&self) -> Option<Vec<ScriptCommand>> {
         if let Some((exact, outcome)) = self.selected_outcome() {
             let events = exact.run(outcome)?;
-            return Some(search::lines(&*exact.from, &events));
+            return Some(search::to_commands(&*exact.from, &events));
         }
 
         let bounded = self.outlook()?;
-        let events = &bounded.ways[self.selected_outlook_row()?];
-        Some(search::lines(&*bounded.from, events))
+        let events = &bounded.runs[self.selected_outlook_row()?];
+        Some(search::to_commands(&*bounded.from, events))
     }
 
     /// Begins the new run, and plays the loss of the entry in a branch of it.
@@ -61,11 +61,11 @@ impl Lab {
 
     /// Finds out whether the selected entry can be lost with `batch=1`, by replaying the run with that option.
     fn loss_in_new_run(&self) -> Option<LossInNewRun> {
-        let (_, Finding::Entry(entry)) = self.selected_outcome()? else { return None };
+        let (_, ItemVerdict::Entry(entry)) = self.selected_outcome()? else { return None };
 
         let mut replay = Session::new(self.session.setup().clone()).ok()?;
         let mut setup = Vec::new();
-        for line in self.session.with_single_entries() {
+        for line in self.session.restart_with_batch_size_1() {
             let Ok(Some(command)) = replay.parse(&line) else { return None };
             replay.run(command.clone(), &mut |_| {}).ok()?;
             setup.push(command);
@@ -73,10 +73,10 @@ impl Lab {
 
         let exact = replay.exact_outlook().ok()?;
         let same_entry = exact.findings.iter().find(|outcome| {
-            matches!(outcome, Finding::Entry(other) if other.index == entry.index && other.term == entry.term)
+            matches!(outcome, ItemVerdict::Entry(other) if other.index == entry.index && other.term == entry.term)
         })?;
         let events = exact.run(same_entry)?;
-        Some(LossInNewRun { setup, commands: search::lines(&*exact.from, &events) })
+        Some(LossInNewRun { setup, commands: search::to_commands(&*exact.from, &events) })
     }
 
     /// Whether the outlook pane is open, and its list for the current step is not complete yet.
@@ -93,9 +93,9 @@ impl Lab {
     }
 
     /// Works on the outlook of the current step: exactly if that is possible, and otherwise by a bounded search.
-    pub(crate) fn poll_outlook(&mut self) -> Poll {
+    pub(crate) fn poll_outlook(&mut self) -> WorkStatus {
         if !self.needs_outlook() {
-            return Poll::Idle;
+            return WorkStatus::Idle;
         }
 
         let has_tried_exact = self.exact_outlook().is_some();
@@ -103,18 +103,18 @@ impl Lab {
             self.searches.outlook.exact = Some((self.origin(), self.session.exact_outlook()));
             self.searches.outlook.cached = None;
         }
-        if self.has_exact_outlook() { Poll::Finished } else { self.poll_bounded_search() }
+        if self.has_exact_outlook() { WorkStatus::Finished } else { self.poll_bounded_search() }
     }
 
     /// Collects the progress of the bounded search, after starting it if the current step has none.
-    fn poll_bounded_search(&mut self) -> Poll {
+    fn poll_bounded_search(&mut self) -> WorkStatus {
         if self.cached_outlook().is_none() {
             self.searches.outlook.cached = Some(self.start_outlook_search());
         }
-        let Some(bounded) = &mut self.searches.outlook.cached else { return Poll::Idle };
+        let Some(bounded) = &mut self.searches.outlook.cached else { return WorkStatus::Idle };
 
         (bounded.outlook, bounded.is_over) = bounded.search.poll();
-        Poll::after_turn(bounded.is_over)
+        WorkStatus::after_turn(bounded.is_over)
     }
 
     /// Starts the bounded search for all outcomes of the current step.

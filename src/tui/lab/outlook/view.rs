@@ -1,7 +1,7 @@
 //! The text of the outlook. A bounded search calls its outcomes *prospects*.
 
 use crate::search::exact::ExactOutlook;
-use crate::session::outlook::{caveat, describe_prospect, effort, summary, verdicts};
+use crate::session::outlook::{describe_coverage, describe_outcome, summary, verdicts, why_not_exact};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::pane::{Pane, Target};
 use crate::tui::widgets::paint::TextRows;
@@ -17,7 +17,7 @@ pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
     let Context { theme, catalog, .. } = cx;
     let why_inexact = match cx.lab.exact_outlook() {
         Some(Ok(exact)) => return add_exact_outlook(cx, exact, rows),
-        Some(Err(reason)) => caveat(*reason),
+        Some(Err(reason)) => why_not_exact(*reason),
         None => None,
     };
     let Some(outlook) = cx.lab.outlook() else { return rows.push(Line::from(theme.glyphs.more)) };
@@ -26,7 +26,7 @@ pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
     for index in 0..outlook.prospects.len() {
         rows.target = Some(Target::Prospect(index));
         let style = if selected == Some(index) { theme.highlight } else { theme.text };
-        rows.paragraph(&describe_prospect(outlook, index, catalog), style);
+        rows.paragraph(&describe_outcome(outlook, index, catalog), style);
     }
     rows.target = None;
 
@@ -36,7 +36,7 @@ pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
     if let Some(text) = why_inexact {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
-    for text in effort(outlook, catalog).iter() {
+    for text in describe_coverage(outlook, catalog).iter() {
         rows.paragraph(text, theme.dim);
     }
 }
@@ -45,10 +45,10 @@ pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
 fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows) {
     let Context { theme, catalog, .. } = cx;
     let selected = selected_row(cx);
-    if let Some(text) = verdicts::omitted(exact) {
+    if let Some(text) = verdicts::omitted_prefix_row(exact) {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
-    for (index, finding) in verdicts::listed(exact).iter().enumerate() {
+    for (index, finding) in verdicts::listed_verdicts(exact).iter().enumerate() {
         rows.target = Some(Target::Prospect(index));
         let (start, reason) = verdicts::row(finding, catalog);
         rows.paragraph(start.trim_end(), if selected == Some(index) { theme.highlight } else { theme.text });
@@ -59,7 +59,7 @@ fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows)
     rows.target = None;
 
     rows.paragraph(&catalog.format(&verdicts::footnote(exact)), theme.dim);
-    if let Some(text) = cx.lab.facts.lost_majority() {
+    if let Some(text) = cx.lab.facts.why_no_majority() {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
 }

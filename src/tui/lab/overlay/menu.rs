@@ -10,7 +10,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::index::ItemIndex;
 use crate::model::UiText;
 use crate::model::text::join;
-use crate::tui::action::{Action, Binding, MenuKind, UiCommand, bind};
+use crate::tui::action::{Binding, LabCommand, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{LabAction, action_label};
 use crate::tui::list::{self, step_wrapping};
@@ -49,7 +49,7 @@ pub struct MenuItem {
 }
 
 /// An enabled item without a key or a description.
-fn item(label: UiText, action: Action) -> MenuItem {
+fn item(label: UiText, action: LabCommand) -> MenuItem {
     MenuItem {
         key: "",
         checked: false,
@@ -57,7 +57,7 @@ fn item(label: UiText, action: Action) -> MenuItem {
         heading: None,
         label,
         description: Vec::new(),
-        command: UiCommand::Action(action),
+        command: UiCommand::LabCommand(action),
     }
 }
 
@@ -114,8 +114,8 @@ fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
 /// What a key does in the link matrix, as a command that opens the matrix first.
 fn matrix_binding(lab: &Lab, code: KeyCode) -> Option<Binding> {
     let (label, command) = Links::new(lab.selection.node.index()).binding(lab, code)?;
-    let UiCommand::Action(action) = command else { return None };
-    Some((label, UiCommand::Action(Action::InMatrix(Box::new(action)))))
+    let UiCommand::LabCommand(action) = command else { return None };
+    Some((label, UiCommand::LabCommand(LabCommand::InMatrix(Box::new(action)))))
 }
 
 /// An open menu.

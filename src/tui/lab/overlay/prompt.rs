@@ -6,7 +6,7 @@
 //! `tab` switches there between the selected node and one that would serve the request.
 
 use crate::i18n::MessageCatalog;
-use crate::model::labels::READ;
+use crate::model::labels::READ_PREFIX;
 use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
@@ -172,13 +172,15 @@ impl Prompt {
     }
 
     fn selected_suggestion(&self) -> Option<&Suggestion> {
-        self.completion.choices.get(self.selected?)
+        self.completion.suggestions.get(self.selected?)
     }
 
     /// Whether the suggestions are whole searches that can run as they are.
     fn offers_ready_searches(&self) -> bool {
-        let choices = &self.completion.choices;
-        self.is_search() && self.completion.start == 0 && choices.iter().any(|choice| choice.ready)
+        let choices = &self.completion.suggestions;
+        self.is_search()
+            && self.completion.start == 0
+            && choices.iter().any(|choice| choice.is_complete_query)
     }
 
     /// Computes the suggestions for the word at the cursor.
@@ -201,7 +203,7 @@ impl Prompt {
             key.code == KeyCode::Right && self.request.is_some() && self.input.is_placeholder();
         let was_accepted = std::mem::replace(&mut self.is_suggestion_accepted, accepts_suggestion);
         if let Some(by) = jump_of(key.code).filter(|_| self.offers_ready_searches()) {
-            let index = step_wrapping(self.selected.unwrap_or(0), by, self.completion.choices.len());
+            let index = step_wrapping(self.selected.unwrap_or(0), by, self.completion.suggestions.len());
             self.apply_suggestion(index, session);
             return Typed::Edited;
         }
@@ -210,7 +212,9 @@ impl Prompt {
             KeyCode::Right if was_accepted => return Typed::Submitted(self.take_text(session)),
             KeyCode::Enter => return Typed::Submitted(self.take_text(session)),
             KeyCode::Tab | KeyCode::BackTab if self.alternative().is_some() => self.switch_recipient(),
-            KeyCode::Tab | KeyCode::BackTab if self.completion.choices.is_empty() => return Typed::Ignored,
+            KeyCode::Tab | KeyCode::BackTab if self.completion.suggestions.is_empty() => {
+                return Typed::Ignored;
+            }
             // In an empty search, the first suggestion is selected but not yet inserted.
             KeyCode::Tab if self.is_search() && self.input.text().is_empty() => {
                 self.cycle_suggestions(0, session)
@@ -249,7 +253,8 @@ impl Prompt {
 
     /// Selects a suggestion. Returns whether that submits the prompt, because it is complete or was selected already.
     pub fn choose(&mut self, index: usize, session: &Session) -> bool {
-        let is_ready = self.completion.choices.get(index).is_some_and(|suggestion| suggestion.ready);
+        let is_ready =
+            self.completion.suggestions.get(index).is_some_and(|suggestion| suggestion.is_complete_query);
         let was_selected = self.selected == Some(index);
         if !was_selected {
             // This works like `tab` on the suggestion before it.
@@ -304,8 +309,8 @@ impl Prompt {
 
         // As a write, `read x` would be confirmed without a value.
         if let Some(route) = self.request
-            && let Some(key) = text.trim().strip_prefix(READ)
-            && !session.setup().profile().reads.is_empty()
+            && let Some(key) = text.trim().strip_prefix(READ_PREFIX)
+            && !session.setup().profile().read_modes.is_empty()
         {
             return format!("read {} {key}", route.node());
         }
@@ -324,7 +329,7 @@ impl Prompt {
 
     /// Moves this far through the suggestions, around the ends of the list, and applies the one that it reaches.
     fn cycle_suggestions(&mut self, by: isize, session: &Session) {
-        let count = self.completion.choices.len();
+        let count = self.completion.suggestions.len();
         if count == 0 {
             return;
         }
@@ -339,8 +344,8 @@ impl Prompt {
     /// Replaces the word at the cursor with a suggestion. If it is the only one, also completes the next word.
     fn apply_suggestion(&mut self, index: usize, session: &Session) {
         let text = self.input.text();
-        let choice = &self.completion.choices[index];
-        let blank = if choice.more { " " } else { "" };
+        let choice = &self.completion.suggestions[index];
+        let blank = if choice.needs_more { " " } else { "" };
         let before_cursor = format!("{}{}{blank}", &text[..self.completion.start], choice.text);
         let after_cursor = &text[self.completion.end..];
         self.input = TextInput::new(&format!("{before_cursor}{after_cursor}"));
@@ -349,7 +354,7 @@ impl Prompt {
         // The next suggestion replaces this one.
         self.completion.end = before_cursor.len();
         self.selected = Some(index);
-        if self.completion.choices.len() == 1 {
+        if self.completion.suggestions.len() == 1 {
             self.complete(session);
         }
     }
@@ -361,7 +366,7 @@ impl Prompt {
         }
         lines.push(format!("{}{}", self.prefix, self.input.text()));
         if let Some(suggestion) = self.selected_suggestion() {
-            lines.push(format!("{}: {}", suggestion.text, catalog.format(&suggestion.about)));
+            lines.push(format!("{}: {}", suggestion.text, catalog.format(&suggestion.description)));
         }
         if let Some(error) = &self.error {
             lines.push(describe::diagnostic(error, catalog));
@@ -395,12 +400,12 @@ impl Prompt {
             panel.add([Item::text(Look::Wrong, describe::diagnostic(error, catalog))]);
         }
         panel.add(self.pasted.iter().map(|line| Item::text(Look::Preformatted, line)));
-        panel.add((0..self.completion.choices.len()).map(|index| self.suggestion_button(index, catalog)));
+        panel.add((0..self.completion.suggestions.len()).map(|index| self.suggestion_button(index, catalog)));
         panel
     }
 
     fn suggestion_button(&self, index: usize, catalog: &MessageCatalog) -> Item {
-        let suggestion = &self.completion.choices[index];
+        let suggestion = &self.completion.suggestions[index];
         let selected = self.selected == Some(index);
         let commands = [UiCommand::SelectIndex(index)];
 
@@ -423,8 +428,8 @@ impl SuggestionText {
     /// A complete search is listed by its description, and anything else by the text that it inserts.
     fn of(suggestion: &Suggestion, catalog: &MessageCatalog) -> SuggestionText {
         let text = suggestion.text.clone();
-        let description = catalog.format(&suggestion.about);
-        if suggestion.ready {
+        let description = catalog.format(&suggestion.description);
+        if suggestion.is_complete_query {
             SuggestionText { name: description, note: text }
         } else {
             SuggestionText { name: text, note: description }

@@ -1,8 +1,8 @@
-//! Playback by phase: plans each [`Beat`] and plays it when its time has come.
+//! Playback by phase: plans each [`PlaybackMove`] and plays it when its time has come.
 
-use super::{Beat, BeatKind};
+use super::{PlaybackMove, PlaybackMoveKind};
 use crate::model::Event;
-use crate::session::phase::Plan;
+use crate::session::phase::PhasePlan;
 use crate::tui::lab::Lab;
 use crate::tui::lab::narration::Arrival;
 use std::time::Duration;
@@ -29,18 +29,19 @@ impl Lab {
     /// `known_quiet` is the number of coming phases that are known to have no news.
     fn plan_beat(&mut self, known_quiet: usize) {
         let kind = match self.write_in_turn() {
-            Some(write) => BeatKind::Write(write),
+            Some(write) => PlaybackMoveKind::Write(write),
             None if known_quiet > 0 => self.quiet_beat(known_quiet - 1),
             None => self.phase_beat(),
         };
-        self.clock.next_beat = Some(Beat { origin: self.origin(), kind });
+        self.clock.next_beat = Some(PlaybackMove { origin: self.origin(), kind });
     }
 
     /// The automatic write, unless it is the turn of an expired timer. Timers wait for an empty network, so a client that
     /// never yielded would keep them from ever firing.
     fn write_in_turn(&mut self) -> Option<Event> {
         let write = self.automatic_write()?;
-        let has_expired_timer = self.session.present().next().is_some_and(|(_, due)| due <= self.facts.time);
+        let has_expired_timer =
+            self.session.cluster().next_event().is_some_and(|(_, due)| due <= self.facts.time);
         if has_expired_timer && !self.clock.has_yielded {
             self.clock.has_yielded = true;
             return None;
@@ -48,40 +49,40 @@ impl Lab {
         Some(write)
     }
 
-    fn phase_beat(&self) -> BeatKind {
-        let mut plan = self.session.plan_shown_phase(self.steps_to_replay(), &[]);
-        let Some(phase_start) = plan.phase else { return self.quiet_beat(QUIET_PHASES) };
+    fn phase_beat(&self) -> PlaybackMoveKind {
+        let mut plan = self.session.plan_phase_for_screen(self.steps_to_replay(), &[]);
+        let Some(phase_start) = plan.phase_start else { return self.quiet_beat(QUIET_PHASES) };
 
         if let Some(last) = plan.steps.iter().position(|step| self.stops_playback(step)) {
             plan.steps.truncate(last + 1);
-            plan.phase = Some(phase_start.min(last));
+            plan.phase_start = Some(phase_start.min(last));
         }
-        BeatKind::Phase(plan)
+        PlaybackMoveKind::Phase(plan)
     }
 
-    fn quiet_beat(&self, more: usize) -> BeatKind {
-        BeatKind::Quiet { plan: self.session.plan_quiet_phase(), more }
+    fn quiet_beat(&self, more: usize) -> PlaybackMoveKind {
+        PlaybackMoveKind::Quiet { plan: self.session.plan_quiet_phase(), more }
     }
 
     /// Plays the planned beat.
     pub(super) fn play_beat(&mut self) {
         let Some(beat) = self.clock.next_beat.take() else { return };
         match beat.kind {
-            BeatKind::Write(write) => {
+            PlaybackMoveKind::Write(write) => {
                 self.clock.has_yielded = false;
                 self.take_step(write.into());
                 self.refresh();
             }
-            BeatKind::Phase(plan) => self.play_plan(&plan),
-            BeatKind::Quiet { plan, more } => {
+            PlaybackMoveKind::Phase(plan) => self.play_plan(&plan),
+            PlaybackMoveKind::Quiet { plan, more } => {
                 self.play_plan(&plan);
                 self.plan_beat(more);
             }
         }
     }
 
-    fn play_plan(&mut self, plan: &Plan) {
-        match (self.apply_plan(plan), plan.phase) {
+    fn play_plan(&mut self, plan: &PhasePlan) {
+        match (self.apply_plan(plan), plan.phase_start) {
             (Ok(()), Some(start)) => self.show_phase(self.cache.moment, &plan.steps[start..]),
             (Ok(()), None) => self.refresh_after(Arrival::Routine),
             (Err(stop), _) => {

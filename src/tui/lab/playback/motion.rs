@@ -5,7 +5,7 @@
 //! that arrives with the third event from now covers a third of its remaining way before the next event. In playback by
 //! phase, the messages of the next phase travel together.
 
-use super::BeatKind;
+use super::PlaybackMoveKind;
 use crate::history::MomentId;
 use crate::history::timeline::Timeline;
 use crate::model::{Event, MessageId};
@@ -84,10 +84,10 @@ impl Lab {
 
     fn plan_motion(&self, now: f32) -> Motion {
         match self.next_beat() {
-            Some(BeatKind::Phase(plan) | BeatKind::Quiet { plan, .. }) => {
+            Some(PlaybackMoveKind::Phase(plan) | PlaybackMoveKind::Quiet { plan, .. }) => {
                 self.plan_phase_motion(&plan.steps, now)
             }
-            Some(BeatKind::Write(_)) => self.plan_phase_motion(&[], now),
+            Some(PlaybackMoveKind::Write(_)) => self.plan_phase_motion(&[], now),
             None => self.plan_step_motion(now),
         }
     }
@@ -104,7 +104,7 @@ impl Lab {
             let to = if steps.iter().any(|step| step.event.message() == Some(message)) {
                 1.0
             } else if self.is_slow(flight.message().from(), flight.message().to()) && end_time < flight.due {
-                (end_time - flight.sent) as f32 / (flight.due - flight.sent) as f32
+                (end_time - flight.sent_at) as f32 / (flight.due - flight.sent_at) as f32
             } else {
                 from
             };
@@ -130,7 +130,7 @@ impl Lab {
         let next_number = history.depth(history.cursor()) + 1;
         match Timeline::of(history).moment(next_number).filter(|_| self.is_replaying()) {
             Some(moment) => Some((moment.event.clone(), moment.time)),
-            None => self.session.present().next(),
+            None => self.session.cluster().next_event(),
         }
     }
 

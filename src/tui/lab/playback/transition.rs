@@ -71,10 +71,10 @@ impl Lab {
     /// Begins to move from an earlier view to the current step, if a message or a timer has led there.
     pub(crate) fn start_transition(&mut self, view: EarlierView) {
         let history = self.session.history();
-        let (shared, moments) = history.route(view.cache.moment, history.cursor());
-        let has_movement = history
-            .last()
-            .is_some_and(|step| matches!(step.event, Event::Deliver(_) | Event::Drop(_) | Event::Fire(..)));
+        let (shared, moments) = history.path_between(view.cache.moment, history.cursor());
+        let has_movement = history.last_step().is_some_and(|step| {
+            matches!(step.event, Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..))
+        });
         if shared != view.cache.moment || moments.is_empty() || !has_movement {
             return;
         }
@@ -192,7 +192,7 @@ impl Lab {
             };
             let Some(flight) = self.in_flight(id) else { continue };
             let sending =
-                past.iter().rfind(|earlier| history.depth(earlier.moment) == flight.message().step());
+                past.iter().rfind(|earlier| history.depth(earlier.moment) == flight.message().sent_in_step());
             positions.push((id, share_between(sending, step, transition.elapsed)));
         }
 

@@ -36,19 +36,19 @@ fn add_search_state(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
         catalog.fill("finder.progress", &[("states", report.seen.into()), ("seconds", seconds.into())]);
     let has_ended_by_itself = report.progress.end.is_some();
 
-    if let Some(error) = &report.trouble {
+    if let Some(error) = &report.error {
         rows.paragraph(&describe::diagnostic(error, catalog), theme.bad);
     } else if task.search.is_some() {
         rows.paragraph(&progress, theme.text);
-        let values = [("moment", task.moment.into()), ("bounds", report.within(catalog))];
+        let values = [("moment", task.moment.into()), ("bounds", report.describe_bounds(catalog))];
         rows.paragraph(&catalog.fill("finder.from", &values), theme.dim);
     } else if !has_ended_by_itself {
         let timed_out = catalog.fill("finder.late", &[("seconds", task.elapsed.as_secs().into())]);
         rows.paragraph(&timed_out, theme.strong);
-        rows.paragraph(&report.tries(catalog), theme.dim);
+        rows.paragraph(&report.describe_coverage(catalog), theme.dim);
     } else if !task.has_found() {
         rows.paragraph(&format!("{} {}", theme.glyphs.wait, report.answer(catalog)), theme.strong);
-        for text in report.limits(catalog).iter() {
+        for text in report.describe_end(catalog).iter() {
             rows.paragraph(text, theme.dim);
         }
     } else {
@@ -60,7 +60,7 @@ fn add_search_state(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
 
 /// Adds the numbered commands of the run that a search found, as many in a row as fit.
 fn add_found_run(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
-    let numbered = task.report.lines.iter().enumerate();
+    let numbered = task.report.commands.iter().enumerate();
     let commands: Vec<String> = numbered.map(|(index, line)| format!("{:>3} {line}", index + 1)).collect();
     let columns = rows.columns;
     let per_row = (columns / (widest(&commands) + 2)).max(1);

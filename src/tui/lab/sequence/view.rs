@@ -144,7 +144,7 @@ impl Window {
         let timeline = Timeline::of(lab.session.history());
         let mut rows = lab.rows(first..first + room, cx.catalog);
         let mut targets: Vec<_> =
-            rows.iter().map(|row| timeline.id(row.steps?.last).map(Target::Moment)).collect();
+            rows.iter().map(|row| timeline.moment_id(row.steps?.last).map(Target::Moment)).collect();
 
         let scrolled_out = first.saturating_sub(past);
         for target in pending.iter().skip(scrolled_out).take(room - rows.len()) {
@@ -186,8 +186,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     } else {
         area.inner(SIDES)
     };
-    record_click(painter, area, Pane::Next, None);
-    record_pane(painter, area, Pane::Next, 0);
+    record_click(painter, area, Pane::InFlight, None);
+    record_pane(painter, area, Pane::InFlight, 0);
 
     let (up, down) = theme.glyphs.scroll;
     let has_legend = area.height >= LEGEND_HEIGHT;
@@ -210,7 +210,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         let hidden = if line.bottom() == area.bottom() { window.hidden_below } else { 0 };
         let rest = draw_hidden_count(painter, line, columns, down, hidden);
         draw_row(painter, rest, columns, row);
-        record_click(painter, line, Pane::Next, target);
+        record_click(painter, line, Pane::InFlight, target);
     }
 
     if has_legend {
@@ -333,7 +333,7 @@ fn put_cell(painter: &mut Painter<'_>, line: Rect, columns: Range<usize>, text: 
 /// For each row, the mark of a cause or an effect of the chosen step, or nothing.
 fn cause_marks(cx: Context<'_>, rows: &[Row]) -> Vec<&'static str> {
     let timeline = Timeline::of(cx.lab.session.history());
-    let Some(chosen) = cx.lab.marked_step().and_then(|step| timeline.number(step)) else {
+    let Some(chosen) = cx.lab.marked_step().and_then(|step| timeline.step_number_of(step)) else {
         return vec![""; rows.len()];
     };
 
@@ -396,7 +396,7 @@ pub fn draw_explanation(painter: &mut Painter<'_>, area: Rect, omits_violation: 
         painter.write((row.x, row.y), line, row.width, theme.strong);
     }
 
-    if cx.lab.panes.focus() == Pane::Next
+    if cx.lab.panes.focus() == Pane::InFlight
         && let Some(row) = area.rows().nth(lines.len())
     {
         let mut x = row.x;

@@ -26,7 +26,7 @@ pub fn with_title(stall: &Stall, text: String, wording: Wording, catalog: &Messa
 /// The notice with its first `count` sentences and its advice.
 fn version(stall: &Stall, count: usize, wording: Wording, catalog: &MessageCatalog) -> String {
     let texts = stall.sentences[..count].iter().chain(&stall.advice);
-    let text = describe::sentences(texts.map(|text| wording.format(text, catalog))).replace('`', "");
+    let text = describe::join_sentences(texts.map(|text| wording.format(text, catalog))).replace('`', "");
     if count == 0 { text } else { with_title(stall, text, wording, catalog) }
 }
 

@@ -5,7 +5,7 @@
 
 use super::Subject;
 use crate::model::{InjectedBug, Profile, UiText};
-use crate::session::{Session, Stop, situations};
+use crate::session::{CommandError, Session, situations};
 use include_dir::{Dir, include_dir};
 
 static SCRIPTS: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/stories");
@@ -70,7 +70,7 @@ impl FeaturedBug {
     }
 
     /// Runs the script in a session of its own.
-    pub(super) fn run(&self) -> Result<(Session, Subject), Stop> {
+    pub(super) fn run(&self) -> Result<(Session, Subject), CommandError> {
         let mut prevention = None;
         let (session, stop) = Session::from_script_with(self.script, |line, session| {
             if line == PREVENTION_MARK {

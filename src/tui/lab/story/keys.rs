@@ -1,6 +1,6 @@
 //! The key that leads through a story.
 
-use crate::tui::action::{Action, MenuKind};
+use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliver};
 
@@ -8,19 +8,19 @@ use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliv
 pub fn watch(lab: &Lab) -> ActionResult {
     if let Some(story) = lab.story() {
         if lab.facts.step < story.last_step || story.has_correct_version() {
-            return Ok(Action::Watch);
+            return Ok(LabCommand::Watch);
         }
-        return allow_if(!story.is_failing(), Action::Menu(MenuKind::BreakRule), "algorithm.watched");
+        return allow_if(!story.is_failing(), LabCommand::Menu(MenuKind::BreakRule), "algorithm.watched");
     }
     if let Some(bug) = lab.compared_bug() {
-        return Ok(Action::WatchBug(bug));
+        return Ok(LabCommand::WatchBug(bug));
     }
-    if !lab.facts.broken.is_empty() {
+    if !lab.facts.injected_bugs.is_empty() {
         crate::what_if::check_supported(lab.facts.profile, &lab.facts.config)?;
     }
-    let can_search = !lab.facts.broken.is_empty() && lab.check_verdicts_apply().is_ok();
+    let can_search = !lab.facts.injected_bugs.is_empty() && lab.check_verdicts_apply().is_ok();
     let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
-    allow_if(can_search || lab.failing_run().is_some(), Action::Watch, reason)
+    allow_if(can_search || lab.failing_run().is_some(), LabCommand::Watch, reason)
 }
 
 impl Lab {

@@ -1,23 +1,23 @@
 //! Opens a story as a run of its own, plays it, and replays its moves without the bug.
 
 use super::featured::{self, FeaturedBug};
-use super::{Story, Subject, Version};
-use crate::account::{AccountReader, Form, Sentence, Statement};
+use super::{BugStory, Subject, Version};
+use crate::account::{Form, Sentence, Statement, StepDescriber};
 use crate::catalog::Setup;
-use crate::history::commands::Scheduled;
+use crate::history::commands::ScheduledEventStyle;
 use crate::history::{History, MomentId};
 use crate::model::{Event, InjectedBug};
 use crate::pseudocode::Pseudocode;
 use crate::session::compare::{Comparison, Variation};
 use crate::session::situations::{self, Situation};
-use crate::session::{OtherRun, Session, Stop};
+use crate::session::{CommandError, OtherRun, Session};
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::trail::story_trail;
-use crate::what_if::Finding;
+use crate::what_if::FailingRun;
 use crate::what_if::deciding_violation;
-use crate::why::Past;
+use crate::why::CausalHistory;
 use std::sync::Arc;
 
 /// A run of the user's that is longer than this keeps the usual picture.
@@ -55,7 +55,7 @@ impl Lab {
             return self.play_opened(opened);
         }
 
-        if !self.facts.broken.contains(&bug) {
+        if !self.facts.injected_bugs.contains(&bug) {
             self.toggle_bug(bug);
         }
         if !self.has_refused() {
@@ -84,7 +84,7 @@ impl Lab {
 
     /// Shows the way to the current step as a story, if that step violates a guarantee.
     pub(crate) fn make_story_of_violation(&mut self) {
-        let last_step = self.session.history().last();
+        let last_step = self.session.history().last_step();
         let is_failure =
             last_step.is_some_and(|step| !step.violations().is_empty() && step.number <= MAX_STEPS);
         if is_failure && self.check_verdicts_apply().is_ok() {
@@ -93,7 +93,7 @@ impl Lab {
     }
 
     /// Plays a story that was just added from its start.
-    fn play_opened(&mut self, opened: Result<(), Stop>) {
+    fn play_opened(&mut self, opened: Result<(), CommandError>) {
         let rewound = opened.and_then(|()| self.run_silently(ScriptCommand::Goto(0)));
         self.clock.playing = false;
         self.selection.event = None;
@@ -102,19 +102,19 @@ impl Lab {
         if let Err(stop) = rewound {
             return self.refuse(stop);
         }
-        self.focus(Pane::Next);
+        self.focus(Pane::InFlight);
         self.toggle_play();
     }
 
-    fn open_featured(&mut self, featured: FeaturedBug) -> Result<(), Stop> {
+    fn open_featured(&mut self, featured: FeaturedBug) -> Result<(), CommandError> {
         let (session, subject) = featured.run()?;
         self.copy_run(session.setup(), session.history())?;
         self.add_failing_story(subject);
         Ok(())
     }
 
-    fn open_finding(&mut self, finding: Arc<Finding>) -> Result<(), Stop> {
-        let session = Session::of_finding(&finding)?;
+    fn open_finding(&mut self, finding: Arc<FailingRun>) -> Result<(), CommandError> {
+        let session = Session::of_failing_run(&finding)?;
         self.copy_run(session.setup(), session.history())?;
         let guarantee = finding.failure.guarantee();
         self.add_failing_story(Subject { guarantee, finding: Some(finding), ..Subject::default() });
@@ -122,16 +122,17 @@ impl Lab {
     }
 
     /// From the end of a failing run, opens its twin without bugs.
-    fn open_correct_version(&mut self, subject: Subject) -> Result<(), Stop> {
+    fn open_correct_version(&mut self, subject: Subject) -> Result<(), CommandError> {
         let mut setup = self.session.setup().clone();
-        let twin = Comparison::new(OtherRun::exactly(&[], setup.profile()), &setup, self.session.history())?;
+        let twin =
+            Comparison::new(OtherRun::with_bugs(&[], setup.profile()), &setup, self.session.history())?;
         let history = twin.history();
         let skipped = self.facts.step - history.depth(history.cursor());
         let prevention = subject.prevention.filter(|moment| twin.refusal(*moment).is_none());
         let marked_step =
-            prevention.and_then(|moment| twin.moment(moment)).map(|moment| history.depth(moment));
+            prevention.and_then(|moment| twin.counterpart_of(moment)).map(|moment| history.depth(moment));
 
-        setup.broken.clear();
+        setup.injected_bugs.clear();
         self.copy_run(&setup, history)?;
         self.add_story(subject, Version::Correct { skipped }, marked_step);
         Ok(())
@@ -139,12 +140,12 @@ impl Lab {
 
     /// Repeats the way to a history's current step in a new run. A session has room for only so many runs, so a story
     /// that was opened before gets its old one.
-    fn copy_run(&mut self, setup: &Setup, history: &History) -> Result<(), Stop> {
-        let moves = history.commands_for(&history.path(history.cursor()), Scheduled::Named);
+    fn copy_run(&mut self, setup: &Setup, history: &History) -> Result<(), CommandError> {
+        let moves = history.commands_for(&history.path(history.cursor()), ScheduledEventStyle::Explicit);
         let known = self.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
         let commands = if let Some(story) = known {
-            let switch =
-                (story.run != self.session.run_name()).then(|| ScriptCommand::Switch(story.run.clone()));
+            let switch = (story.run != self.session.run_name())
+                .then(|| ScriptCommand::SwitchBranch(story.run.clone()));
             switch.into_iter().chain([ScriptCommand::Goto(story.end as u64)]).collect()
         } else {
             self.begin_run(setup.clone())?;
@@ -162,22 +163,22 @@ impl Lab {
                 facts.safety().violations.iter().rfind(|violation| violation.guarantee == guarantee)
             }
             None if subject.finding.is_none() => history
-                .last()
+                .last_step()
                 .and_then(|step| deciding_violation(step.violations()).or(step.violations().last())),
             None => None,
         };
 
         // If the bug acts in several steps, the story and its replay without the bug mark the same one.
         let prevented =
-            subject.prevention.and_then(|moment| history.step_to(moment)).filter(|step| step.is_irregular());
+            subject.prevention.and_then(|moment| history.step_to(moment)).filter(|step| step.breaks_rule());
         let marked_step = match violation {
             _ if prevented.is_some() => prevented.map(|step| step.number),
-            Some(violation) => Past::new(history).culprit(violation).map(|culprit| culprit.step),
+            Some(violation) => CausalHistory::new(history).culprit(violation).map(|culprit| culprit.step),
             None => last_step_of_bug(history),
         };
         let guarantee = violation.map(|violation| violation.guarantee);
         self.add_story(
-            Subject { bugs: facts.broken.clone(), guarantee, ..subject },
+            Subject { bugs: facts.injected_bugs.clone(), guarantee, ..subject },
             Version::Failing,
             marked_step,
         );
@@ -187,10 +188,10 @@ impl Lab {
         let history = self.session.history();
         let end = history.cursor();
         let marked = marked_step.and_then(|step| history.moment_at(history.branch_index(), step));
-        let story = Story {
+        let story = BugStory {
             run: self.session.run_name(),
             setup: self.session.setup().clone(),
-            moves: history.commands_for(&history.path(end), Scheduled::Named),
+            moves: history.commands_for(&history.path(end), ScheduledEventStyle::Explicit),
             end,
             last_step: history.depth(end),
             height: story_trail(history, end, marked_step).height(history, end),
@@ -213,37 +214,41 @@ impl Lab {
     pub(crate) fn try_bug(&mut self, bug: &'static InjectedBug, is_wanted: bool) {
         self.pause();
         self.notice = None;
-        self.focus(Pane::Next);
+        self.focus(Pane::InFlight);
 
         // A story from a file may have been about another protocol than this run.
         let Some(bug) = self.facts.profile.bug(bug.name) else { return };
-        if self.facts.broken.contains(&bug) != is_wanted {
-            self.run(if is_wanted { Event::Break(bug) } else { Event::Mend(bug) }.into());
+        if self.facts.injected_bugs.contains(&bug) != is_wanted {
+            self.run(if is_wanted { Event::InjectBug(bug) } else { Event::FixBug(bug) }.into());
         }
     }
 }
 
 /// For a run that has no violation whose causes could be followed.
 fn last_step_of_bug(history: &History) -> Option<u64> {
-    let mut reader = AccountReader::new(history);
-    let accounts = history.path(history.cursor()).into_iter().filter_map(|moment| reader.read(moment));
-    accounts.filter(|account| account.step.is_irregular()).map(|account| account.step.number).max()
+    let mut reader = StepDescriber::new(history);
+    let descriptions = history.path(history.cursor()).into_iter().filter_map(|moment| reader.read(moment));
+    descriptions
+        .filter(|description| description.step.breaks_rule())
+        .map(|description| description.step.number)
+        .max()
 }
 
 /// What a node did in a step, and why. The tag beside these sentences already says if that was a bug.
 fn outcome_and_cause(history: &History, moment: MomentId, bugs: &[&InjectedBug]) -> Option<Vec<Sentence>> {
-    let account = AccountReader::new(history).read(moment)?;
-    let harmful = account.actions.iter().find(|action| action.is_bug && !action.is_harmless);
+    let description = StepDescriber::new(history).read(moment)?;
+    let harmful = description.actions.iter().find(|action| action.is_bug && !action.is_harmless);
 
     // Without the bug, the point is the line that it had changed, even if the step has bigger news.
-    let lines = || Pseudocode::of(history.present().profile()).lines().map(|(_, line)| line);
+    let lines = || Pseudocode::of(history.cluster().profile()).lines().map(|(_, line)| line);
     let follows_changed_line = |statement: &&Statement| {
         let mut changed = lines().filter(|line| bugs.iter().any(|bug| line.change(bug.name).is_some()));
         changed.any(|line| statement.rule.is_some_and(|rule| line.has_rule(rule.name)))
     };
-    let restored = std::iter::once(account.main()).chain(account.main_actions()).find(follows_changed_line);
+    let restored =
+        std::iter::once(description.main()).chain(description.main_actions()).find(follows_changed_line);
 
-    let statement = harmful.or(restored).unwrap_or_else(|| account.main());
+    let statement = harmful.or(restored).unwrap_or_else(|| description.main());
     let outcome = statement.outcome(Form::Full).without_addition();
     Some(std::iter::once(outcome).chain(statement.cause()).collect())
 }

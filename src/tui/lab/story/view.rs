@@ -1,13 +1,13 @@
 //! The words at the end of a story: the verdict and the marked step.
 
-use super::{Story, Version};
-use crate::i18n::text_layout::wrap_looks;
+use super::{BugStory, Version};
+use crate::i18n::text_layout::wrap_styled;
 use crate::model::UiText;
 use crate::session::what_if;
 use crate::tui::lab::context::{Context, record_click};
 use crate::tui::lab::pane::Pane;
 use crate::tui::lab::status;
-use crate::tui::widgets::lanes::{Retrospect, Tag};
+use crate::tui::widgets::lanes::{Tag, WholeRunView};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::capitalized;
 use ratatui::layout::Rect;
@@ -22,13 +22,13 @@ pub struct Ending {
     pub reason: String,
 }
 
-impl Story {
+impl BugStory {
     fn tag(&self) -> Tag {
         if self.is_failing() { Tag::Bug } else { Tag::Rule }
     }
 
-    pub(crate) fn retrospect(&self) -> Retrospect {
-        Retrospect { marked: self.marked_step.map(|step| (step, self.tag())) }
+    pub(crate) fn whole_run_view(&self) -> WholeRunView {
+        WholeRunView { marked: self.marked_step.map(|step| (step, self.tag())) }
     }
 }
 
@@ -40,7 +40,7 @@ impl Ending {
 
         let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
             (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
-                capitalized(&what_if::failure(finding, catalog))
+                capitalized(&what_if::describe_failure(finding, catalog))
             }
             (Version::Failing, _, violation) => violation?,
             (Version::Correct { .. }, _, Some(violation)) => {
@@ -63,10 +63,10 @@ impl Ending {
     pub fn lines(&self, columns: usize, cx: Context<'_>) -> Vec<Vec<(String, Style)>> {
         let theme = cx.theme;
         let style = if self.has_failed { theme.bad } else { theme.good().bold() };
-        let mut lines = wrap_looks(&[(self.verdict.clone(), style)], columns);
+        let mut lines = wrap_styled(&[(self.verdict.clone(), style)], columns);
         if !self.reason.is_empty() {
             let tag = (self.tag.word(cx.catalog).to_string(), self.tag.style(theme).reversed());
-            lines.extend(wrap_looks(&[tag, (format!(" {}", self.reason), theme.text)], columns));
+            lines.extend(wrap_styled(&[tag, (format!(" {}", self.reason), theme.text)], columns));
         }
         lines
     }
@@ -78,12 +78,12 @@ impl Ending {
                 x = painter.write((x, row.y), text, row.right() - x, *style);
             }
         }
-        record_click(painter, area, Pane::Now, None);
+        record_click(painter, area, Pane::Explanation, None);
     }
 }
 
 /// The sentences about a replay without a violation. Progress and linearizability are not checked in it.
-fn correct_verdict(story: &Story, skipped: u64) -> impl Iterator<Item = UiText> {
+fn correct_verdict(story: &BugStory, skipped: u64) -> impl Iterator<Item = UiText> {
     let verdict = match story.subject.guarantee {
         Some(guarantee) => UiText::plain("failure.holds").with("kind", format!("guarantee.{guarantee}.name")),
         None => UiText::plain("failure.same-moves"),

@@ -23,7 +23,7 @@ pub fn rows(history: &History) -> Vec<BranchRow> {
     let branches = history.branches();
     let mut children = vec![Vec::new(); branches.len()];
     for (index, branch) in branches.iter().enumerate().skip(1) {
-        children[history.branch_of(branch.from)].push(index);
+        children[history.branch_of(branch.fork_point)].push(index);
     }
 
     let mut rows = Vec::with_capacity(branches.len());
@@ -34,7 +34,7 @@ pub fn rows(history: &History) -> Vec<BranchRow> {
 
         // The last child on the stack comes next: the latest fork, and of two the older branch.
         let children = &mut children[row.branch];
-        children.sort_by_key(|&child| (history.depth(branches[child].from), Reverse(child)));
+        children.sort_by_key(|&child| (history.depth(branches[child].fork_point), Reverse(child)));
         stack.extend(children.iter().map(|&child| branch_row(history, child, Some(row_index))));
     }
     rows
@@ -42,7 +42,7 @@ pub fn rows(history: &History) -> Vec<BranchRow> {
 
 fn branch_row(history: &History, branch: usize, parent: Option<usize>) -> BranchRow {
     let ends = &history.branches()[branch];
-    BranchRow { branch, parent, fork: history.depth(ends.from), tip: history.depth(ends.tip) }
+    BranchRow { branch, parent, fork: history.depth(ends.fork_point), tip: history.depth(ends.tip) }
 }
 
 /// The indexes of the `room` rows to show: those around the current branch, and among them the `earlier` branch.

@@ -20,7 +20,7 @@ impl Lab {
             latest_first.take_while(|checkpoint| checkpoint.position.is_in_run_of(&self.session));
         let on_path = in_this_run
             .filter_map(|checkpoint| checkpoint.intervention)
-            .filter(|moment| *moment <= history.len() && history.leads_to(*moment, history.cursor()));
+            .filter(|moment| *moment <= history.len() && history.is_ancestor(*moment, history.cursor()));
 
         let mut events = on_path.filter_map(|moment| Some(&history.moment(moment)?.event));
         events.find(|event| !matches!(event, Event::Deliver(_)))
@@ -55,7 +55,7 @@ impl Lab {
 
         let path = successors(Some(history.cursor()), |id| Some(history.moment(*id)?.parent));
         let mut later_steps = path.take_while(|id| *id > last_prepared).filter_map(|id| history.moment(id));
-        later_steps.any(|step| !matches!(step.event, Event::Break(_) | Event::Mend(_)))
+        later_steps.any(|step| !matches!(step.event, Event::InjectBug(_) | Event::FixBug(_)))
     }
 
     /// Whether `u` leads from a story back to the run from which it was opened.

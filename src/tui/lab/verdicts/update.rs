@@ -3,11 +3,11 @@
 use super::Verdicts;
 use crate::model::UiText;
 use crate::search::Background;
-use crate::sim::threads::slice;
+use crate::sim::threads::states_per_slice;
 use crate::tui::lab::pane::Pane;
-use crate::tui::lab::poll::Poll;
+use crate::tui::lab::poll::WorkStatus;
 use crate::tui::lab::{Lab, Notice};
-use crate::what_if::{Budget, Report, WhatIf};
+use crate::what_if::{Budget, WhatIf, WhatIfReport};
 use std::time::Duration;
 
 /// After this time, the verdicts report the runs that were checked so far.
@@ -24,15 +24,15 @@ impl Lab {
     }
 
     /// Starts, stops or polls the search, so that it is about the protocol that the open pane shows.
-    pub(crate) fn poll_verdicts(&mut self, elapsed: Duration) -> Poll {
+    pub(crate) fn poll_verdicts(&mut self, elapsed: Duration) -> WorkStatus {
         if !self.needs_verdicts() {
-            return Poll::Idle;
+            return WorkStatus::Idle;
         }
         if self.current_verdicts().is_none() {
             // A search that nobody is waiting for is stopped. A finished one is kept for when its pane opens again.
             self.searches.verdicts.latest.take_if(|verdicts| verdicts.search.is_some());
             if !self.shows_verdicts() {
-                return Poll::Idle;
+                return WorkStatus::Idle;
             }
             self.start_verdicts();
         }
@@ -40,9 +40,9 @@ impl Lab {
     }
 
     /// Takes the newest report of the search, and stops the search once its time is up.
-    fn collect_verdicts(&mut self, elapsed: Duration) -> Poll {
-        let Some(verdicts) = &mut self.searches.verdicts.latest else { return Poll::Idle };
-        let Some(search) = &verdicts.search else { return Poll::Finished };
+    fn collect_verdicts(&mut self, elapsed: Duration) -> WorkStatus {
+        let Some(verdicts) = &mut self.searches.verdicts.latest else { return WorkStatus::Idle };
+        let Some(search) = &verdicts.search else { return WorkStatus::Finished };
         let (report, is_over) = search.poll();
         verdicts.report = report;
         verdicts.elapsed += elapsed;
@@ -57,9 +57,9 @@ impl Lab {
         let has_answer = has_ended || self.failing_run().is_some();
         if has_answer && std::mem::take(&mut self.searches.verdicts.is_awaited) {
             self.look_around(Lab::watch);
-            return Poll::Finished;
+            return WorkStatus::Finished;
         }
-        Poll::after_turn(has_ended)
+        WorkStatus::after_turn(has_ended)
     }
 
     /// Starts the search for the protocol as it is now. If that is impossible, the report has the error.
@@ -70,7 +70,7 @@ impl Lab {
                 let first_report = what_if.report();
                 (first_report.clone(), Some(in_background(what_if, first_report)))
             }
-            Err(error) => (Report { error: Some(error.what), ..Report::default() }, None),
+            Err(error) => (WhatIfReport { error: Some(error.message), ..WhatIfReport::default() }, None),
         };
         self.searches.verdicts.latest = Some(Verdicts { subject, report, elapsed: Duration::ZERO, search });
     }
@@ -88,9 +88,9 @@ impl Lab {
 }
 
 /// Runs a what-if search in the background, with a new report after each slice.
-fn in_background(mut what_if: WhatIf, first_report: Report) -> Background<Report> {
+fn in_background(mut what_if: WhatIf, first_report: WhatIfReport) -> Background<WhatIfReport> {
     Background::start(first_report, move || {
-        let is_over = what_if.advance(slice(STEPS_PER_REPORT));
+        let is_over = what_if.advance(states_per_slice(STEPS_PER_REPORT));
         let should_continue = !is_over;
         (what_if.report(), should_continue)
     })

@@ -1,15 +1,15 @@
 //! The what-if verdicts on safety and progress: briefly below the algorithm, and in full in their own pane.
 //!
-//! A search in the background tries many runs of the protocol with the bugs that the user has injected. A [`Verdict`]
+//! A search in the background tries many runs of the protocol with the bugs that the user has injected. A [`SearchResult`]
 //! says whether it has found one in which the protocol is unsafe, or one in which it gets stuck. Such a run is a
-//! [`Finding`]. While the user *watches* it, it is the lab's own run.
+//! [`FailingRun`]. While the user *watches* it, it is the lab's own run.
 
 use crate::i18n::text_layout::{pad, width};
 use crate::model::text::join;
 use crate::session::what_if;
 use crate::tui::lab::context::{Context, with_keys};
 use crate::tui::widgets::paint::TextRows;
-use crate::what_if::{Finding, Report, Verdict};
+use crate::what_if::{FailingRun, SearchResult, WhatIfReport};
 
 /// A verdict as text. A failure is a sentence of its own, without a label.
 pub struct Row {
@@ -37,19 +37,19 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
         return vec![Row { label, text: catalog.format(error), has_failed: true }];
     }
 
-    let unstarted = Report::default();
+    let unstarted = WhatIfReport::default();
     let report = verdicts.map_or(&unstarted, |verdicts| &verdicts.report);
-    let Report { safety, progress, .. } = report;
-    let mut rows = vec![verdict_row("what-if.safety", safety, what_if::safety(safety, catalog), cx)];
+    let WhatIfReport { safety, progress, .. } = report;
+    let mut rows = vec![verdict_row("what-if.safety", safety, what_if::safety_verdict(safety, catalog), cx)];
     // Once safety has failed, progress is worth a row only if it fails too.
     if safety.finding.is_none() || progress.finding.is_some() {
-        rows.push(verdict_row("what-if.progress", progress, what_if::progress(report, catalog), cx));
+        rows.push(verdict_row("what-if.progress", progress, what_if::progress_verdict(report, catalog), cx));
     }
     rows
 }
 
 /// The row for one verdict. `summary` is the text for a search that has ended without a failure.
-fn verdict_row(label: &'static str, verdict: &Verdict, summary: String, cx: Context<'_>) -> Row {
+fn verdict_row(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'_>) -> Row {
     if let Some(finding) = &verdict.finding {
         let mut violations = cx.lab.facts.safety().violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
@@ -60,7 +60,7 @@ fn verdict_row(label: &'static str, verdict: &Verdict, summary: String, cx: Cont
     let is_searching =
         !verdict.is_final && cx.lab.current_verdicts().is_none_or(|verdicts| verdicts.search.is_some());
     let text = if is_searching {
-        cx.catalog.fill("algorithm.searching", &what_if::counts(verdict))
+        cx.catalog.fill("algorithm.searching", &what_if::count_arguments(verdict))
     } else {
         summary
     };
@@ -68,7 +68,7 @@ fn verdict_row(label: &'static str, verdict: &Verdict, summary: String, cx: Cont
 }
 
 /// A failure in plain words. `run` is the catalog key of the words for the run that has it.
-fn failure_text(run: &'static str, finding: &Finding, cx: Context<'_>) -> String {
+fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> String {
     let catalog = cx.catalog;
     let run = String::from(catalog.get(run));
     let text = match finding.failure.guarantee() {
@@ -80,7 +80,7 @@ fn failure_text(run: &'static str, finding: &Finding, cx: Context<'_>) -> String
         }
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
     };
-    let has_bug = !cx.lab.facts.broken.is_empty();
+    let has_bug = !cx.lab.facts.injected_bugs.is_empty();
     if finding.is_baseline && has_bug {
         catalog.fill("algorithm.baseline", &[("verdict", text.into())])
     } else {
@@ -127,7 +127,7 @@ pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
 
     add_rows(cx, lines);
     if let Some(finding) = lab.failing_run() {
-        let values = [("verdict", what_if::failure(finding, catalog).into())];
+        let values = [("verdict", what_if::describe_failure(finding, catalog).into())];
         lines.paragraph(&catalog.fill("algorithm.in-that-run", &values), theme.text);
     }
     for text in notes(cx) {
@@ -138,7 +138,7 @@ pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
 /// What was and was not tried, and how to ask something else.
 pub fn notes(cx: Context<'_>) -> Vec<String> {
     let Context { catalog, lab, .. } = cx;
-    let is_unchanged = lab.facts.broken.is_empty() && lab.session.setup().program.is_none();
+    let is_unchanged = lab.facts.injected_bugs.is_empty() && lab.session.setup().program.is_none();
     let mut notes: Vec<String> = Vec::new();
     if is_unchanged && lab.has_bugs() && lab.failing_run().is_none() {
         notes.push(catalog.get("algorithm.no-bug-yet").into());

@@ -15,20 +15,22 @@ const FIRST_CHINESE_CHAR: char = '\u{2e80}';
 
 /// Whether autoplay stops at this page.
 pub(super) fn waits_for_learner(screen: &LessonScreen) -> bool {
-    screen.is_question() || screen.is_last() || matches!(screen.page(), Page::Turn | Page::Exam)
+    screen.is_question() || screen.is_last() || matches!(screen.page(), Page::Exercise | Page::Exam)
 }
 
 /// The reading time for the newest text on a page.
 pub(super) fn reading_time(screen: &LessonScreen) -> Duration {
     let mut time_ms = 0;
     for paragraph in screen.runner.text() {
-        let was_read =
-            matches!(paragraph.part, ParagraphKind::Said { newest: false } | ParagraphKind::Answered);
+        let was_read = matches!(
+            paragraph.kind,
+            ParagraphKind::BeatExplanation { newest: false } | ParagraphKind::Answered
+        );
         if was_read {
             continue;
         }
         for span in paragraph.blocks.iter().flat_map(|block| &block.spans) {
-            time_ms += span.words.chars().map(char_time_ms).sum::<u64>();
+            time_ms += span.text.chars().map(char_time_ms).sum::<u64>();
         }
     }
 

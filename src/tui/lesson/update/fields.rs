@@ -2,7 +2,7 @@
 
 use crate::i18n::MessageCatalog;
 use crate::inspect::fields_only;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::text::grouped;
 use crate::tui::lesson::{LessonScreen, Why};
 
@@ -22,7 +22,10 @@ pub(super) fn toggle(screen: &mut LessonScreen, catalog: &MessageCatalog) {
     let mut items = Vec::new();
     for (_, copies) in broadcasts {
         let receivers = copies.iter().map(|message| message.to()).collect();
-        items.push(SheetItem::plain(Tone::Tell, fields_only(copies[0], receivers, facts.profile, catalog)));
+        items.push(SheetItem::plain(
+            TextRole::Explanation,
+            fields_only(copies[0], receivers, facts.profile, catalog),
+        ));
     }
 
     // No event of the page is left to explain, so `w` closes the fields too.

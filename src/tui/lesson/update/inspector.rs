@@ -2,7 +2,7 @@
 
 use crate::i18n::MessageCatalog;
 use crate::inspect::{Inspection, MessageReport, NodeReport};
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::lab::inspector::inspection_lines;
 use crate::tui::lesson::{LessonScreen, Why};
 
@@ -14,18 +14,19 @@ pub(super) fn toggle(screen: &mut LessonScreen) {
 
 /// Turns an open inspector to the message or the node that was selected last.
 pub(super) fn follow_selection(screen: &mut LessonScreen, catalog: &MessageCatalog) {
-    let Some(turn) = screen.runner.turn().filter(|_| screen.is_inspecting) else { return };
+    let Some(turn) = screen.runner.learner_run().filter(|_| screen.is_inspecting) else { return };
     let facts = turn.facts();
     let selected = screen.selected_message().filter(|_| screen.awaits_action() && !screen.is_node_in_focus);
     let flight =
         selected.and_then(|shown| facts.messages.iter().find(|flight| flight.message().id().0 == shown.id));
     let inspection = match flight {
         Some(flight) => Inspection::Message(MessageReport::of(flight, turn.run.history())),
-        None => Inspection::Node(NodeReport::of(screen.node, turn.run.present())),
+        None => Inspection::Node(NodeReport::of(screen.node, turn.run.cluster())),
     };
 
     let mut lines = inspection_lines(&inspection, catalog).into_iter();
-    let title = lines.next().map(|title| SheetItem::plain(Tone::Keep, title));
-    let items = title.into_iter().chain(lines.map(|line| SheetItem::plain(Tone::Tell, line))).collect();
+    let title = lines.next().map(|title| SheetItem::plain(TextRole::Conclusion, title));
+    let items =
+        title.into_iter().chain(lines.map(|line| SheetItem::plain(TextRole::Explanation, line))).collect();
     screen.why = Some(Why { back: 0, items, is_earliest: true });
 }

@@ -39,7 +39,7 @@ pub(crate) fn open_in_course(state: &mut State, next: Next) {
     match next {
         Next::Lesson(card) => {
             if let Err(fault) = open(state, card.lesson(), None) {
-                state.notice = Some(fault.trouble.what);
+                state.notice = Some(fault.diagnostic.message);
             }
         }
         Next::Score(part) => {
@@ -70,7 +70,7 @@ pub(super) fn break_rule(state: &mut State) {
             lab.look_around(|lab| lab.watch_bug(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
-        Err(error) => state.notice = Some(error.what),
+        Err(error) => state.notice = Some(error.message),
     }
 }
 
@@ -81,7 +81,7 @@ pub(super) fn compare_protocols(state: &mut State) {
             lab.mode = Mode::AfterLesson;
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
-        Err(error) => state.notice = Some(error.what),
+        Err(error) => state.notice = Some(error.message),
     }
 }
 
@@ -107,7 +107,7 @@ pub(crate) fn open_alone(state: &mut State, lesson: Arc<Lesson>, task_id: &str) 
             runner.go_to(task);
             show(state, LessonScreen { lone_task: Some(task), ..new_screen(runner) });
         }
-        Err(fault) => state.notice = Some(fault.trouble.what),
+        Err(fault) => state.notice = Some(fault.diagnostic.message),
     }
 }
 

@@ -3,15 +3,15 @@
 //! An event is a step of the run, such as the delivery of a message. Its *account* says what the node did and by which
 //! rule. A page may play many events, so only those that have changed the diagram are offered.
 
-use crate::account::AccountReader;
+use crate::account::StepDescriber;
 use crate::diagram::contents::ShownMessage;
-use crate::diagram::{Diagram, Show};
+use crate::diagram::{Diagram, Visibility};
 use crate::history::{History, MomentId};
 use crate::i18n::MessageCatalog;
 use crate::lesson::runner::Page;
-use crate::lesson::sheet::{SheetItem, Tone};
+use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::{Event, Facts, UiText};
-use crate::session::describe::{self, source};
+use crate::session::describe::{self, rule_source};
 use crate::sim::Step;
 use crate::tui::lesson::{LessonScreen, Why};
 
@@ -24,14 +24,18 @@ pub(super) fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatal
     screen.scroll = 0;
     let proof = screen.runner.proof();
     if !proof.is_empty() && screen.why.is_none() {
-        screen.why = Some(Why { back: 0, items: vec![SheetItem::new(Tone::Tell, proof)], is_earliest: true });
+        screen.why = Some(Why {
+            back: 0,
+            items: vec![SheetItem::new(TextRole::Explanation, proof)],
+            is_earliest: true,
+        });
         return;
     }
 
-    let run_so_far = screen.runner.past();
+    let run_so_far = screen.runner.copy_of_run();
     let events = events_to_explain(screen, run_so_far.history());
     let already_explained = screen.why.as_ref().map_or(0, |why| why.back + 1);
-    let is_turn = screen.page() == Page::Turn;
+    let is_turn = screen.page() == Page::Exercise;
 
     screen.why = if let Some(moment) = events.iter().rev().nth(already_explained) {
         let items = explanation_items(run_so_far.history(), *moment, &screen.show, catalog);
@@ -47,9 +51,9 @@ pub(super) fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatal
 
 /// The conditions of the task, as the program checks them.
 fn checked_conditions(screen: &LessonScreen, catalog: &MessageCatalog) -> SheetItem {
-    let conditions: Vec<&str> = screen.runner.task().expect.iter().map(|expr| expr.question.text()).collect();
+    let conditions: Vec<&str> = screen.runner.task().expect.iter().map(|expr| expr.compiled.text()).collect();
     let text = catalog.fill("story.checked", &[("conditions", conditions.join("; ").into())]);
-    SheetItem::plain(Tone::Say, text)
+    SheetItem::plain(TextRole::Important, text)
 }
 
 /// The events of the page that changed the diagram. The last event counts even without a change if it has sent a message,
@@ -59,7 +63,7 @@ fn events_to_explain(screen: &LessonScreen, history: &History) -> Vec<MomentId> 
     let page_events = &path[path.len().saturating_sub(screen.runner.page_event_count())..];
     let mut events = visible_changes(history, page_events, &screen.show);
 
-    let has_sent = history.last().is_some_and(|step| !step.sent.is_empty());
+    let has_sent = history.last_step().is_some_and(|step| !step.sent.is_empty());
     let last_counts = has_sent || screen.has_acted() || events.is_empty();
     if last_counts && events.last() != page_events.last() {
         events.extend(page_events.last());
@@ -68,7 +72,7 @@ fn events_to_explain(screen: &LessonScreen, history: &History) -> Vec<MomentId> 
 }
 
 /// Replays consecutive events, and returns those that changed the diagram.
-fn visible_changes(history: &History, events: &[MomentId], show: &Show) -> Vec<MomentId> {
+fn visible_changes(history: &History, events: &[MomentId], show: &Visibility) -> Vec<MomentId> {
     let Some(first) = events.first().and_then(|id| history.moment(*id)) else { return Vec::new() };
     let (mut cluster, _) = history.replay(first.parent);
     let mut before = Diagram::of(&cluster.facts(), show);
@@ -93,32 +97,36 @@ fn visible_changes(history: &History, events: &[MomentId], show: &Show) -> Vec<M
 fn explanation_items(
     history: &History,
     moment: MomentId,
-    show: &Show,
+    show: &Visibility,
     catalog: &MessageCatalog,
 ) -> Vec<SheetItem> {
-    let mut reader = AccountReader::new(history);
-    let Some(account) = reader.read(moment) else { return Vec::new() };
+    let mut reader = StepDescriber::new(history);
+    let Some(description) = reader.read(moment) else { return Vec::new() };
     let Some(facts) = reader.scene().map(|scene| scene.cluster.facts()) else { return Vec::new() };
 
     // The reason already describes a restart, and the generic sentence would be wrong for a new node.
     let mut items = Vec::new();
-    if !matches!(account.step.event, Event::Restart(_)) {
-        items.push(SheetItem::plain(Tone::Say, describe_event(&account.step, &facts, show, catalog)));
+    if !matches!(description.step.event, Event::Restart(_)) {
+        items.push(SheetItem::plain(
+            TextRole::Important,
+            describe_event(&description.step, &facts, show, catalog),
+        ));
     }
 
     let mut sources = Vec::new();
-    for (text, rule) in account.in_full(catalog) {
-        items.push(SheetItem::plain(Tone::Tell, text));
-        sources.extend(rule.map(|rule| source(rule, catalog)));
+    for (text, rule) in description.in_full(catalog) {
+        items.push(SheetItem::plain(TextRole::Explanation, text));
+        sources.extend(rule.map(|rule| rule_source(rule, catalog)));
     }
 
     sources.dedup();
-    items.extend(sources.into_iter().map(|source| SheetItem::plain(Tone::Was, format!("({source})"))));
+    items
+        .extend(sources.into_iter().map(|source| SheetItem::plain(TextRole::Earlier, format!("({source})"))));
     items
 }
 
 /// The sentence for the event of a step, in the words of the lesson.
-fn describe_event(step: &Step, facts: &Facts, show: &Show, catalog: &MessageCatalog) -> String {
+fn describe_event(step: &Step, facts: &Facts, show: &Visibility, catalog: &MessageCatalog) -> String {
     match (&step.event, step.message()) {
         // Messages have the same names as in the diagram.
         (Event::Deliver(_), Some(message)) => {

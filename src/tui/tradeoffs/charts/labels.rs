@@ -2,7 +2,7 @@
 
 use super::{Charts, is_free};
 use crate::i18n::text_layout::{cut, width};
-use crate::tradeoffs::{Kind, Outage, Record, Request, Span};
+use crate::tradeoffs::{FinishedRun, Kind, Outage, Request, Span};
 use crate::tui::widgets::paint::Painter;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -48,7 +48,7 @@ impl Charts<'_> {
         &self,
         painter: &mut Painter<'_>,
         design: usize,
-        record: &Record,
+        record: &FinishedRun,
         columns: &[Vec<&Request>],
     ) {
         let Painter { theme, catalog, .. } = *painter;
@@ -177,7 +177,7 @@ impl Charts<'_> {
     }
 
     /// Writes each gap below its first request. Where two would overlap, the longer one is shown.
-    fn draw_gaps(&self, painter: &mut Painter<'_>, y: u16, record: &Record) {
+    fn draw_gaps(&self, painter: &mut Painter<'_>, y: u16, record: &FinishedRun) {
         let Painter { theme, catalog, .. } = *painter;
         let mut gaps = record.figures.gaps.clone();
         gaps.sort_by_key(|gap| Reverse(gap.length()));

@@ -11,7 +11,7 @@ use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
 use crate::diagram::contents::Client;
 use crate::i18n::text_layout::{cut, pad, width};
-use crate::model::{Answer, Request};
+use crate::model::{Request, RequestStatus};
 use crate::tui::widgets::clients::{self, ShownClient};
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::lanes::list_links;
@@ -103,7 +103,7 @@ pub(super) fn draw_clients(
     }
 
     let mut shown = Vec::new();
-    for &(node, seat) in &layout.seats {
+    for &(node, card_area) in &layout.card_areas {
         let Some(client) = diagram.clients.iter().find(|client| client.node == node) else { continue };
         let Reply { text, style, is_success } = reply(painter, client, notes);
         let mark = painter.theme.glyphs.yes;
@@ -112,7 +112,7 @@ pub(super) fn draw_clients(
 
         let subject = painter.catalog.format(&client.command);
         shown.push(ShownClient {
-            card: to_rect(seat),
+            card: to_rect(card_area),
             subject,
             outcome,
             short_outcome,
@@ -152,15 +152,15 @@ pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> Re
     if request.is_some_and(|request| notes.is_stale(request)) {
         return Reply { text: catalog.get("board.stale-read").into(), style: theme.bad, is_success: false };
     }
-    if let Some(chosen) = request.and_then(Request::other_value) {
+    if let Some(chosen) = request.and_then(Request::other_chosen_value) {
         let text = catalog.fill("fate.got-other-short", &[("value", chosen.clone().into())]);
         return Reply { text, style: theme.warn, is_success: false };
     }
 
-    let (style, is_success) = match request.map(|request| &request.answer) {
-        Some(Answer::Told(_)) => (theme.good(), true),
-        Some(Answer::Refused(_)) => (theme.bad.not_bold(), false),
-        Some(Answer::Nothing | Answer::Unknown) | None => (theme.dim, false),
+    let (style, is_success) = match request.map(|request| &request.status) {
+        Some(RequestStatus::Acknowledged(_)) => (theme.good(), true),
+        Some(RequestStatus::Refused(_)) => (theme.bad.not_bold(), false),
+        Some(RequestStatus::Pending | RequestStatus::Unknown) | None => (theme.dim, false),
     };
     Reply { text: catalog.format_as(&client.status(), true), style, is_success }
 }

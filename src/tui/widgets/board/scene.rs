@@ -45,8 +45,8 @@ impl<'a> Scene<'a> {
         Scene {
             flying: frame.flying,
             past_messages: animation.moves_until(time_ms),
-            is_animated: time_ms < animation.ends(),
-            ..Scene::of_diagram(frame.picture)
+            is_animated: time_ms < animation.duration_ms(),
+            ..Scene::of_diagram(frame.diagram)
         }
     }
 

@@ -15,11 +15,11 @@ use crate::diagram::Diagram;
 use crate::diagram::board::cards;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
-use crate::diagram::board::story::Story;
+use crate::diagram::board::story::LessonStory;
 use crate::diagram::board::story::StoryState;
 use crate::diagram::contents::{Card, Client};
 use crate::i18n::text_layout::{cut, width};
-use crate::model::NOTHING;
+use crate::model::ABSENT_TEXT;
 use crate::model::{Datum, Request};
 use crate::tui::widgets::paint::{Painter, to_rect};
 use ratatui::layout::{Margin, Rect};
@@ -28,16 +28,18 @@ use ratatui::style::Style;
 /// Draws the clients above the cards, and the value and the commands inside each card.
 pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Diagram, notes: &Notes) {
     let Some(state) = &notes.story else { return };
-    for &(node, seat) in &layout.seats {
-        let seat = to_rect(seat);
+    for &(node, card_area) in &layout.card_areas {
+        let card_area = to_rect(card_area);
         if let Some(client) = diagram.clients.iter().find(|client| client.node == node) {
-            let above = Rect { y: layout.clients.row, height: layout.clients.rows, ..seat };
+            let above = Rect { y: layout.clients.row, height: layout.clients.rows, ..card_area };
             draw_client(painter, above, client, state, notes);
         }
         if let Some(card) = diagram.card(node) {
-            let labels = cards::labels(notes, node, seat.width, painter.catalog);
-            let inside =
-                Rect { height: own_rows(seat.height, labels.len(), state), ..seat.inner(Margin::new(1, 1)) };
+            let labels = cards::labels(notes, node, card_area.width, painter.catalog);
+            let inside = Rect {
+                height: own_rows(card_area.height, labels.len(), state),
+                ..card_area.inner(Margin::new(1, 1))
+            };
             draw_inside(painter, inside, card, state);
         }
     }
@@ -46,7 +48,7 @@ pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Di
 /// Whether the stored number is all that a card has to show, so that the story draws its inside.
 pub(super) fn fills(card: &Card) -> bool {
     let [line] = &card.lines[..] else { return false };
-    line.bare && (card.main_number().is_some() || line.value.is_empty() || line.value == NOTHING)
+    line.hides_label && (card.main_number().is_some() || line.value.is_empty() || line.value == ABSENT_TEXT)
 }
 
 /// The rows inside a card that the value and the tiles take. The lines of its labels follow them.
@@ -62,15 +64,15 @@ fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &S
     let Painter { theme, catalog, .. } = *painter;
     let room = usize::from(area.width);
     let command = catalog.format(&client.command);
-    let read = notes.request_at(client.node).filter(|request| request.mode.is_some());
-    let label = read.map_or_else(|| command.clone(), |read| Story::label_of_read(&read.command));
+    let read = notes.request_at(client.node).filter(|request| request.read_mode.is_some());
+    let label = read.map_or_else(|| command.clone(), |read| LessonStory::label_of_read(&read.command));
     let request = state.story.request(&label);
     // Without tiles, colors stand for terms.
     let color = theme.term_text(state.story.hue(&label).filter(|_| state.tiles.is_some()).unwrap_or(0));
 
     let mut text = request.map(|request| request.text.get(catalog).to_string());
     if let (Some(text), Some(reply)) = (&mut text, read.and_then(Request::reply)) {
-        let value = match &reply.done.held {
+        let value = match &reply.result.value {
             Datum::Nothing => catalog.get("board.no-data").into(),
             value => state.story.format_value(&value.to_string(), catalog),
         };

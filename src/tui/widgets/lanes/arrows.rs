@@ -10,11 +10,11 @@
 //! ```
 
 use super::Lanes;
-use super::rows::{Arrow, Fan, Fate};
+use super::rows::{Arrow, Fate, MessageGroup};
 use super::texts::{Gaps, Label, Point, Span};
 use crate::diagram::contents::group_of;
 use crate::diagram::sequence::lanes::Symbol;
-use crate::diagram::trail::End;
+use crate::diagram::trail::MessageEnd;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::ops::Range;
@@ -31,31 +31,31 @@ pub(super) struct Look {
 impl Lanes<'_, '_> {
     /// Draws messages with their label, or writes them out if the label has no room. `marks` replace a tail. Returns
     /// the room that is left beside the arrows.
-    pub(super) fn draw_fan(
+    pub(super) fn draw_group(
         &mut self,
         line: Rect,
-        fan: &Fan<'_>,
+        group: &MessageGroup<'_>,
         marks: &[Point],
         label: &Label,
         look: Look,
     ) -> Gaps {
-        let spans = self.spans(fan);
-        let points = self.points(fan, &spans, marks);
+        let spans = self.spans(group);
+        let points = self.points(group, &spans, marks);
         if self.scene.facts.is_none() {
             self.painter.hit_map.marks.extend(points.iter().map(|(_, symbol)| *symbol));
         }
         let mut gaps = self.gaps(&points, &spans);
 
         // The label of a single message travels with it.
-        let first = fan.first();
-        let progress = first.progress.filter(|_| fan.arrows.len() == 1);
-        let anchor = self.lane(fan.hub());
+        let first = group.first();
+        let progress = first.progress.filter(|_| group.arrows.len() == 1);
+        let anchor = self.lane(group.common_node());
         // A label that fills the gap between two senders would leave the outer one without an arrow.
-        let needs_line = !fan.has_one_sender() && !first.fate.is_past();
+        let needs_line = !group.has_one_sender() && !first.fate.is_past();
         let with_line = if needs_line { gaps.place_keeping_line(label, anchor) } else { None };
         let texts = with_line.or_else(|| gaps.place_label(label, anchor, progress, first.fate.is_past()));
         let Some(texts) = texts else {
-            return self.draw_as_text(line, fan, label, look.label);
+            return self.draw_as_text(line, group, label, look.label);
         };
 
         let stroke = if first.fate.is_past() { Symbol::Line } else { Symbol::InFlight };
@@ -68,14 +68,14 @@ impl Lanes<'_, '_> {
                 if spans[0].columns().contains(&label_start) { label_start } else { spans[0].at(progress) };
             self.fill(line, Span { head: reached, ..spans[0] }.columns(), Symbol::Line, look.line);
         } else {
-            self.draw_motion(line, fan, &spans, look);
+            self.draw_motion(line, group, &spans, look);
         }
 
         self.draw_points(line, &points, look);
         for text in &texts {
             self.write(text.columns.start, line, &text.text, look.label);
         }
-        if let Some(x) = self.selection_column(fan) {
+        if let Some(x) = self.selection_column(group) {
             let theme = self.painter.theme;
             let around = Rect { x: x.saturating_sub(1), width: 3, ..line }.intersection(line);
             self.painter.buffer.set_style(around, theme.strong.patch(theme.selected));
@@ -95,8 +95,8 @@ impl Lanes<'_, '_> {
     }
 
     /// In a shared row, draws each moving message as a solid arrow that grows from its sender.
-    fn draw_motion(&mut self, line: Rect, fan: &Fan<'_>, spans: &[Span], look: Look) {
-        let ways = fan.arrows.iter().zip(spans);
+    fn draw_motion(&mut self, line: Rect, group: &MessageGroup<'_>, spans: &[Span], look: Look) {
+        let ways = group.arrows.iter().zip(spans);
         let covered = ways.filter_map(|(arrow, span)| Some(Span { head: span.at(arrow.progress?), ..*span }));
         for way in covered.clone() {
             self.fill(line, way.columns(), Symbol::Line, look.line);
@@ -108,46 +108,46 @@ impl Lanes<'_, '_> {
     }
 
     /// Where the selected message differs from the others in its row. `None` unless it shares this row.
-    pub(super) fn selection_column(&self, fan: &Fan<'_>) -> Option<u16> {
-        let selected = fan.selected().filter(|_| fan.arrows.len() > 1)?;
+    pub(super) fn selection_column(&self, group: &MessageGroup<'_>) -> Option<u16> {
+        let selected = group.selected().filter(|_| group.arrows.len() > 1)?;
         if is_to_self(selected) {
-            let mut points = self.points(fan, &self.spans(fan), &[]).into_iter();
+            let mut points = self.points(group, &self.spans(group), &[]).into_iter();
             return points.find(|(_, symbol)| *symbol == Symbol::ToSelf).map(|(x, _)| x);
         }
-        let span = self.span(selected, fan);
-        Some(if fan.has_one_sender() { span.head } else { span.tail })
+        let span = self.span(selected, group);
+        Some(if group.has_one_sender() { span.head } else { span.tail })
     }
 
-    pub(super) fn spans(&self, fan: &Fan<'_>) -> Vec<Span> {
-        fan.arrows.iter().map(|arrow| self.span(arrow, fan)).collect()
+    pub(super) fn spans(&self, group: &MessageGroup<'_>) -> Vec<Span> {
+        group.arrows.iter().map(|arrow| self.span(arrow, group)).collect()
     }
 
     /// An arrow ends at a wall, or at its receiver's lane. It stops short of the lane if it has not arrived, or if it
     /// would meet another head there.
-    fn span(&self, arrow: &Arrow<'_>, fan: &Fan<'_>) -> Span {
+    fn span(&self, arrow: &Arrow<'_>, group: &MessageGroup<'_>) -> Span {
         let tail = self.lane(arrow.message.from);
         let lane = self.lane(arrow.message.to);
         let short_of = |end: u16| if end > tail { end - 1 } else { (end + 1).min(tail) };
-        if let Some(wall) = self.wall_at_end(arrow, fan) {
+        if let Some(wall) = self.wall_at_end(arrow, group) {
             return Span { tail, head: short_of(wall) };
         }
 
-        let ends_on_lane = if fan.has_one_sender() {
-            arrow.fate.is_past() || fan.arrows.len() > 1
+        let ends_on_lane = if group.has_one_sender() {
+            arrow.fate.is_past() || group.arrows.len() > 1
         } else {
             let is_opposite = |other: &Arrow<'_>| self.lane(other.message.from).cmp(&lane) == lane.cmp(&tail);
-            arrow.fate.is_past() && !fan.arrows.iter().any(is_opposite)
+            arrow.fate.is_past() && !group.arrows.iter().any(is_opposite)
         };
         Span { tail, head: if ends_on_lane { lane } else { short_of(lane) } }
     }
 
     /// The wall at which an arrow ends. If another message of the row passes that wall, their shared line cannot end there.
-    fn wall_at_end(&self, arrow: &Arrow<'_>, fan: &Fan<'_>) -> Option<u16> {
+    fn wall_at_end(&self, arrow: &Arrow<'_>, group: &MessageGroup<'_>) -> Option<u16> {
         let wall = self.wall_before(arrow)?;
         let passes = |other: &Arrow<'_>| {
             self.wall_before(other).is_none() && self.way(other).columns().contains(&wall)
         };
-        (!fan.arrows.iter().any(passes)).then_some(wall)
+        (!group.arrows.iter().any(passes)).then_some(wall)
     }
 
     /// From the sender's lane to the receiver's.
@@ -168,18 +168,18 @@ impl Lanes<'_, '_> {
     }
 
     /// The tails and heads of a row. Of two in one column, the later one is seen.
-    pub(super) fn points(&self, fan: &Fan<'_>, spans: &[Span], marks: &[Point]) -> Vec<Point> {
-        let hub = self.lane(fan.hub());
+    pub(super) fn points(&self, group: &MessageGroup<'_>, spans: &[Span], marks: &[Point]) -> Vec<Point> {
+        let hub = self.lane(group.common_node());
         let mut points = Vec::new();
-        for (arrow, span) in fan.arrows.iter().zip(spans) {
+        for (arrow, span) in group.arrows.iter().zip(spans) {
             points
                 .push((span.tail, if arrow.is_sent_earlier { Symbol::SentEarlier } else { Symbol::Sender }));
         }
 
-        for (arrow, span) in fan.arrows.iter().zip(spans).filter(|(arrow, _)| !is_to_self(arrow)) {
+        for (arrow, span) in group.arrows.iter().zip(spans).filter(|(arrow, _)| !is_to_self(arrow)) {
             points.push((span.head, head_symbol(arrow.fate, *span)));
-            points.extend(self.wall_at_end(arrow, fan).map(|wall| (wall, Symbol::Wall)));
-            if arrow.fate == Fate::Past(End::Refused) {
+            points.extend(self.wall_at_end(arrow, group).map(|wall| (wall, Symbol::Wall)));
+            if arrow.fate == Fate::Past(MessageEnd::Refused) {
                 let beyond = if span.points_left() { span.head.saturating_sub(1) } else { span.head + 1 };
                 points.push((beyond, Symbol::Refused));
             }
@@ -187,9 +187,9 @@ impl Lanes<'_, '_> {
         points.extend(marks);
 
         // A message to oneself stands beside the hub, if possible on a side without arrows.
-        if let Some(own) = fan.arrows.iter().find(|arrow| is_to_self(arrow)) {
+        if let Some(own) = group.arrows.iter().find(|arrow| is_to_self(arrow)) {
             let is_left_free = points.iter().all(|(x, _)| *x >= hub) && hub >= self.area.x + 2;
-            let direction = if is_left_free && fan.arrows.len() > 1 { -1 } else { 1 };
+            let direction = if is_left_free && group.arrows.len() > 1 { -1 } else { 1 };
             let mut x = hub;
             for symbol in [Symbol::ToSelf].into_iter().chain(own.fate.symbol()) {
                 while points.iter().any(|(taken, _)| *taken == x) {
@@ -202,13 +202,19 @@ impl Lanes<'_, '_> {
     }
 
     /// Replaces the lanes in a row by the routes and the label of its messages.
-    pub(super) fn draw_as_text(&mut self, line: Rect, fan: &Fan<'_>, label: &Label, style: Style) -> Gaps {
-        let text = self.written_out(fan, label, line.width.saturating_sub(1).into());
+    pub(super) fn draw_as_text(
+        &mut self,
+        line: Rect,
+        group: &MessageGroup<'_>,
+        label: &Label,
+        style: Style,
+    ) -> Gaps {
+        let text = self.written_out(group, label, line.width.saturating_sub(1).into());
         let theme = self.painter.theme;
         self.draw_text(
             line,
             &text,
-            if fan.selected().is_some() { theme.strong.patch(theme.selected) } else { style },
+            if group.selected().is_some() { theme.strong.patch(theme.selected) } else { style },
         )
     }
 
@@ -246,7 +252,7 @@ fn is_to_self(arrow: &Arrow<'_>) -> bool {
 
 fn head_symbol(fate: Fate, span: Span) -> Symbol {
     match fate {
-        Fate::Blocked | Fate::Past(End::Lost) => Symbol::Dropped,
+        Fate::Blocked | Fate::Past(MessageEnd::Lost) => Symbol::Dropped,
         Fate::Waits => Symbol::Waiting,
         Fate::Arrives if span.points_left() => Symbol::InFlightLeft,
         Fate::Arrives => Symbol::InFlightRight,

@@ -102,12 +102,12 @@ impl Lanes<'_, '_> {
         let catalog = self.painter.catalog;
         let mut forms: Vec<Vec<String>> =
             vec![sizes.iter().map(|size| catalog.format_as(size, true)).collect()];
-        let is_joint = sizes.iter().any(|size| size.value("new_all") != Datum::Nothing);
-        if !is_joint && distinct(sizes.iter().map(|size| size.value("all"))).len() == 1 {
-            forms.push(sizes.iter().map(|size| catalog.fill("lanes.share", &size.values)).collect());
+        let is_joint = sizes.iter().any(|size| size.argument("new_all") != Datum::Nothing);
+        if !is_joint && distinct(sizes.iter().map(|size| size.argument("all"))).len() == 1 {
+            forms.push(sizes.iter().map(|size| catalog.fill("lanes.share", &size.arguments)).collect());
             // Beside another run, a bare number would not be understood.
             if !self.scene.is_compared {
-                forms.push(sizes.iter().map(|size| size.value("count").to_string()).collect());
+                forms.push(sizes.iter().map(|size| size.argument("count").to_string()).collect());
             }
         }
 
@@ -159,7 +159,7 @@ impl Lanes<'_, '_> {
         let diagram = self.scene.map.diagram;
 
         // The delay is named if all slow links have the same one.
-        let slow_links = self.scene.facts.iter().flat_map(|facts| &facts.slow);
+        let slow_links = self.scene.facts.iter().flat_map(|facts| &facts.slow_links);
         let slow = match distinct(slow_links.map(|(_, delay)| *delay))[..] {
             [delay] => UiText::plain("lanes.slow-by").with("time", delay.to_string().replace("..", "–")),
             _ => UiText::plain("lanes.slow"),

@@ -13,7 +13,7 @@ use ratatui::style::Style;
 use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Retrospect {
+pub struct WholeRunView {
     /// The step whose row has a tag. Without one, every step of a bug has.
     pub marked: Option<(u64, Tag)>,
 }
@@ -72,14 +72,14 @@ fn abridge(count: usize, marked: Option<usize>, room: usize) -> Vec<Line> {
 
 impl Lanes<'_, '_> {
     pub(super) fn tag_of(&self, row: &TrailRow) -> Option<Tag> {
-        match self.scene.retrospect.and_then(|retrospect| retrospect.marked) {
+        match self.scene.whole_run.and_then(|whole_run| whole_run.marked) {
             Some((step, tag)) => row.steps.contains(&step).then_some(tag),
             None => row.has_bug.then_some(Tag::Bug),
         }
     }
 
     /// Draws the cards, and the trail into the area below them.
-    pub(super) fn draw_retrospect(&mut self, mut area: Rect) {
+    pub(super) fn draw_whole_run(&mut self, mut area: Rect) {
         let scene = self.scene;
         let marked = scene.trail.iter().rposition(|row| self.tag_of(row).is_some());
         for line in abridge(scene.trail.len(), marked, area.height.into()) {

@@ -16,7 +16,7 @@ use super::MapScene;
 use crate::diagram::contents::Card;
 use crate::diagram::map::CARD_ROWS;
 use crate::i18n::text_layout::{cut, width};
-use crate::model::overview::{CardKind, Count, NodeRow, StateCell, Tone};
+use crate::model::overview::{CardKind, NodeRow, QuorumProgress, StateCell, Tone};
 use crate::model::text::join;
 use crate::model::{Activity, NodeId, UiText};
 use crate::tui::theme::Theme;
@@ -100,13 +100,13 @@ fn shape(card: &Card, row: &NodeRow) -> Shape {
     }
     match row.activity.unwrap_or(card.activity()) {
         _ if row.kind == CardKind::OnlyProposer => Shape::Asking,
-        Activity::Leads if row.kind == CardKind::AlsoProposer => Shape::Asking,
-        Activity::Leads if row.stale_role.is_some() => Shape::Dimmed,
-        Activity::Leads => Shape::Filled,
-        Activity::Asks => Shape::Asking,
-        Activity::Knows => Shape::Double,
+        Activity::Leading if row.kind == CardKind::AlsoProposer => Shape::Asking,
+        Activity::Leading if row.superseded_role.is_some() => Shape::Dimmed,
+        Activity::Leading => Shape::Filled,
+        Activity::Campaigning => Shape::Asking,
+        Activity::Decided => Shape::Double,
         _ => {
-            let counts_votes = row.meter.is_some();
+            let counts_votes = row.vote_progress.is_some();
             if counts_votes { Shape::Asking } else { Shape::Outline }
         }
     }
@@ -122,9 +122,12 @@ impl Look {
         match node.shape {
             Shape::Outline => outline,
             Shape::Asking => {
-                let own_vote =
-                    node.row.body.iter().find(|line| line.vote.is_some_and(|vote| vote.node == node.row.id));
-                let edge = theme.candidate_text(node.hue, own_vote.and_then(|line| line.rival));
+                let own_vote = node
+                    .row
+                    .card_lines
+                    .iter()
+                    .find(|line| line.vote.is_some_and(|vote| vote.node == node.row.id));
+                let edge = theme.candidate_text(node.hue, own_vote.and_then(|line| line.rival_status));
                 Look { edge, title: edge.bold(), ..outline }
             }
             Shape::Dashed => {
@@ -275,7 +278,8 @@ impl<'a> CardPainter<'a, '_> {
         let scene = self.scene;
         let card = scene.diagram.card(id)?;
         let row = scene.table.rows.iter().find(|row| row.id == id)?;
-        let gauge = scene.table.timers().and_then(|column| column.cells.get(id.index())?.gauge);
+        let gauge =
+            scene.table.timer_column().and_then(|column| column.cells.get(id.index())?.timer_progress);
         let timer = gauge.map(|(remaining_ms, total_ms)| {
             (remaining_ms as f32 - scene.elapsed_ms) / total_ms.max(1) as f32
         });
@@ -378,9 +382,9 @@ impl<'a> CardPainter<'a, '_> {
     /// The symbol that stands for a role if there is no room for its name. A stale leader does not get that of a leader.
     fn role_symbol(&self, node: &Node<'_>) -> Option<&'static str> {
         let card = node.card;
-        let is_stale = node.row.stale_role.is_some();
-        let is_proposing = node.row.kind != CardKind::Usual && card.activity() == Activity::Leads;
-        let activity = if is_proposing { Activity::Asks } else { card.activity() };
+        let is_stale = node.row.superseded_role.is_some();
+        let is_proposing = node.row.kind != CardKind::Usual && card.activity() == Activity::Leading;
+        let activity = if is_proposing { Activity::Campaigning } else { card.activity() };
         self.painter.theme.glyphs.role(card.up, card.paused, activity).filter(|_| !is_stale || card.paused)
     }
 
@@ -394,9 +398,10 @@ impl<'a> CardPainter<'a, '_> {
         let mut role = &node.row.role;
         if height == CardHeight::OneRow {
             // The title has to stand in for the body.
-            titles
-                .extend(node.row.meter.iter().map(|meter| format!("{with_symbol} {}", self.segments(meter))));
-            role = node.row.summary.as_ref().or(node.row.stale_role.as_ref()).unwrap_or(role);
+            titles.extend(
+                node.row.vote_progress.iter().map(|meter| format!("{with_symbol} {}", self.segments(meter))),
+            );
+            role = node.row.one_line_summary.as_ref().or(node.row.superseded_role.as_ref()).unwrap_or(role);
         }
         let roles = self.both_forms(role);
         if !card.up || card.paused {
@@ -425,12 +430,12 @@ impl<'a> CardPainter<'a, '_> {
     fn lines(&self, node: &Node<'_>, look: &Look, room: u16) -> Vec<(String, Style)> {
         let Painter { theme, catalog, .. } = *self.painter;
         let body =
-            node.row.body.iter().map(|line| {
+            node.row.card_lines.iter().map(|line| {
                 (self.painter.fitting(&line.text, room.into()), self.line_style(line, node, look))
             });
-        let meter = node.row.meter.iter().map(|meter| {
+        let meter = node.row.vote_progress.iter().map(|meter| {
             let segments = self.segments(meter);
-            let named = format!("{} {segments}", catalog.get(meter.key));
+            let named = format!("{} {segments}", catalog.get(meter.text_key));
             (first_fitting(&[named, segments], room, theme), look.caption)
         });
         body.chain(meter).collect()
@@ -443,11 +448,11 @@ impl<'a> CardPainter<'a, '_> {
             look.caption
         } else if line.tone != Tone::Neutral {
             theme.tone(line.tone)
-        } else if line.text.values.is_empty() {
+        } else if line.text.arguments.is_empty() {
             // It only says that there is no value.
             theme.dim
         } else {
-            theme.candidate_text(line.hue, line.rival)
+            theme.candidate_text(line.hue, line.rival_status)
         };
         if line.changed { style.bold() } else { style }
     }
@@ -462,10 +467,10 @@ impl<'a> CardPainter<'a, '_> {
     }
 
     /// A segment for each vote that is needed, filled if the node has it. A joint configuration needs two sets.
-    fn segments(&self, meter: &Count) -> String {
+    fn segments(&self, meter: &QuorumProgress) -> String {
         let (full, empty) = self.painter.theme.glyphs.segments;
-        let sets = meter.parts.iter().map(|quorum| {
-            let have = quorum.have.min(quorum.needed);
+        let sets = meter.quorums.iter().map(|quorum| {
+            let have = quorum.agreed.min(quorum.needed);
             full.repeat(have) + &empty.repeat(quorum.needed - have)
         });
         join(sets, "+")

@@ -348,7 +348,7 @@ impl<'a> Map<'a, '_> {
         let key = format!("{}-gist", label.key);
         let is_wanted = link.flights.len() == 1 && !link.is_undeliverable();
         if is_wanted && self.painter.catalog.has(&key) {
-            Some(self.painter.catalog.fill(&key, &label.values))
+            Some(self.painter.catalog.fill(&key, &label.arguments))
         } else {
             None
         }

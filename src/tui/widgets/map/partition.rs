@@ -57,17 +57,17 @@ impl GroupedCard {
 
 impl Partition {
     /// The partition into these groups; `None` if there is only one.
-    pub(super) fn of(groups: &[NodeSet], seats: &[Seat]) -> Option<Partition> {
+    pub(super) fn of(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Partition> {
         if groups.len() < 2 {
             return None;
         }
         let mut partition = Partition { groups: groups.to_vec(), border: Border::Letters };
-        if let Some(straight) = straight_border(groups, seats) {
+        if let Some(straight) = straight_border(groups, card_areas) {
             partition.border = straight;
-        } else if partition.groups_are_neighbors(seats) {
-            let cards = seats.iter().map(|seat| partition.grouped_card(seat)).collect();
+        } else if partition.groups_are_neighbors(card_areas) {
+            let cards = card_areas.iter().map(|card_area| partition.grouped_card(card_area)).collect();
             partition.border = Border::Nearest(cards);
-            if partition.divides_a_group(seats) {
+            if partition.divides_a_group(card_areas) {
                 partition.border = Border::Letters;
             }
         }
@@ -76,36 +76,38 @@ impl Partition {
 
     /// Whether the line runs between a card and the nearest one of its own group. In a flat ring, a line around one
     /// card can leave the map, and then looks like two walls between the others.
-    fn divides_a_group(&self, seats: &[Seat]) -> bool {
-        seats.iter().any(|seat| {
-            let group = group_of(&self.groups, seat.node);
-            let mates = seats
+    fn divides_a_group(&self, card_areas: &[Seat]) -> bool {
+        card_areas.iter().any(|card_area| {
+            let group = group_of(&self.groups, card_area.node);
+            let mates = card_areas
                 .iter()
-                .filter(|other| other.node != seat.node && group_of(&self.groups, other.node) == group);
-            let paths = mates.map(|mate| between(Dot::middle_of(seat.area), Dot::middle_of(mate.area)));
-            paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, seat.node).is_some())
+                .filter(|other| other.node != card_area.node && group_of(&self.groups, other.node) == group);
+            let paths = mates.map(|mate| between(Dot::middle_of(card_area.area), Dot::middle_of(mate.area)));
+            paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, card_area.node).is_some())
         })
     }
 
-    fn grouped_card(&self, seat: &Seat) -> GroupedCard {
-        let end = Dot::corner_of(Position::new(seat.area.right(), seat.area.bottom()));
+    fn grouped_card(&self, card_area: &Seat) -> GroupedCard {
+        let end = Dot::corner_of(Position::new(card_area.area.right(), card_area.area.bottom()));
         GroupedCard {
-            group: group_of(&self.groups, seat.node),
-            first: Dot::corner_of(seat.area.as_position()),
+            group: group_of(&self.groups, card_area.node),
+            first: Dot::corner_of(card_area.area.as_position()),
             last: Dot { x: end.x - 1, y: end.y - 1 },
         }
     }
 
     /// Whether each group is one stretch of the ring. Then a walk around the ring enters each group exactly once.
-    fn groups_are_neighbors(&self, seats: &[Seat]) -> bool {
-        let all_cards = seats.iter().map(|seat| seat.area).reduce(Rect::union).unwrap_or_default();
+    fn groups_are_neighbors(&self, card_areas: &[Seat]) -> bool {
+        let all_cards =
+            card_areas.iter().map(|card_area| card_area.area).reduce(Rect::union).unwrap_or_default();
         let center = Dot::middle_of(all_cards);
-        let mut ring = seats.to_vec();
+        let mut ring = card_areas.to_vec();
         ring.sort_by(|a, b| angle(a, center).total_cmp(&angle(b, center)));
 
         let neighbors = ring.iter().zip(ring.iter().cycle().skip(1));
-        let changes = neighbors
-            .filter(|(seat, next)| group_of(&self.groups, seat.node) != group_of(&self.groups, next.node));
+        let changes = neighbors.filter(|(card_area, next)| {
+            group_of(&self.groups, card_area.node) != group_of(&self.groups, next.node)
+        });
         changes.count() == self.groups.len()
     }
 
@@ -212,16 +214,16 @@ impl Partition {
 }
 
 /// The direction of a seat from the center of the ring, in radians.
-fn angle(seat: &Seat, center: Dot) -> f32 {
-    let middle = Dot::middle_of(seat.area);
+fn angle(card_area: &Seat, center: Dot) -> f32 {
+    let middle = Dot::middle_of(card_area.area);
     (f32::from(middle.y) - f32::from(center.y)).atan2(f32::from(middle.x) - f32::from(center.x))
 }
 
 /// A straight line between two groups, if their cards leave room for one.
-fn straight_border(groups: &[NodeSet], seats: &[Seat]) -> Option<Border> {
+fn straight_border(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Border> {
     let [_, second] = groups else { return None };
-    let seats = seats.iter().map(|seat| (seat.node, to_area(seat.area))).collect();
-    let (gap, (across, down), offset) = Placement { seats, ..Placement::default() }.gap(*second);
+    let card_areas = card_areas.iter().map(|card_area| (card_area.node, to_area(card_area.area))).collect();
+    let (gap, (across, down), offset) = Placement { card_areas, ..Placement::default() }.gap(*second);
     if gap < MIN_GAP {
         return None;
     }
@@ -287,11 +289,11 @@ impl Map<'_, '_> {
     /// The lines that a message could travel on. A label that keeps off them need not move when messages come and go.
     fn every_link(&self) -> Lines {
         let mut lines = Lines::new(self.area);
-        for (index, seat) in self.seats.iter().enumerate() {
+        for (index, card_area) in self.seats.iter().enumerate() {
             for other in &self.seats[..index] {
-                let owner = Owners::link(seat.node, other.node);
+                let owner = Owners::link(card_area.node, other.node);
                 let stroke = Stroke { owner, style: Style::new(), is_sparse: false, ascii: ' ' };
-                lines.draw(&self.path(seat.node, other.node), stroke);
+                lines.draw(&self.path(card_area.node, other.node), stroke);
             }
         }
         lines
@@ -364,5 +366,5 @@ impl Map<'_, '_> {
 
 /// "minority: 2 of 5". There is no such text if the map leaves out some nodes.
 pub fn size_text(table: &NodeTable, shown_nodes: usize, group: NodeSet) -> Option<UiText> {
-    table.describe_group(group).filter(|_| table.rows.len() == shown_nodes)
+    table.describe_partition_side(group).filter(|_| table.rows.len() == shown_nodes)
 }

@@ -47,7 +47,7 @@ impl<'a> Fitting<'a, '_> {
     /// The columns to draw. Agreed entries shrink to leave `margin` free at the right.
     pub fn columns(self, margin: usize) -> Vec<PlacedColumn<'a>> {
         let all = &self.view.table.grid.columns;
-        let has_ballots = all.iter().any(|column| column.band.is_some());
+        let has_ballots = all.iter().any(|column| column.ballot_summary.is_some());
         let narrowed = Fitting { room: self.room.saturating_sub(margin), ..self };
 
         if self.view.shrinks && !has_ballots {
@@ -96,10 +96,9 @@ impl<'a> Fitting<'a, '_> {
         let is_current = column.position == grid.focus || column.position + NEWEST_WHOLE > grid.len;
         let is_doomed = column.tiles.iter().flatten().any(|tile| tile.is_doomed);
         let entries = self.entries(column);
-        let has_rival = |tile: &&Tile| {
-            entries.iter().any(|other| other.text != tile.text || other.has_other_prefix(tile))
-        };
-        is_current || is_doomed || !column.failed.is_empty() || entries.iter().any(has_rival)
+        let has_rival =
+            |tile: &&Tile| entries.iter().any(|other| other.text != tile.text || other.has_other_epoch(tile));
+        is_current || is_doomed || !column.mismatched_followers.is_empty() || entries.iter().any(has_rival)
     }
 
     /// Whether a shrunken column has its values instead of their ballots. Those matter only while they compete.
@@ -108,9 +107,9 @@ impl<'a> Fitting<'a, '_> {
             return false;
         }
         let tiles = || column.tiles.iter().flatten();
-        let Some(first) = tiles().find(|tile| !tile.prefix.is_empty()) else { return false };
+        let Some(first) = tiles().find(|tile| !tile.epoch_label.is_empty()) else { return false };
         let is_decided = self.view.commits && tiles().any(|tile| tile.committed);
-        is_decided || !tiles().any(|tile| tile.has_other_prefix(first))
+        is_decided || !tiles().any(|tile| tile.has_other_epoch(first))
     }
 
     /// The tiles of a column, without repetitions and without snapshots.
@@ -118,7 +117,7 @@ impl<'a> Fitting<'a, '_> {
         let snapshot = self.view.table.grid.snapshots.first().map(|(.., tile)| &tile.text);
         let mut entries: Vec<&Tile> =
             column.tiles.iter().flatten().filter(|tile| Some(&tile.text) != snapshot).collect();
-        entries.dedup_by(|tile, other| tile.prefix == other.prefix && tile.text == other.text);
+        entries.dedup_by(|tile, other| tile.epoch_label == other.epoch_label && tile.text == other.text);
         entries
     }
 
@@ -142,7 +141,7 @@ impl<'a> Fitting<'a, '_> {
         }
 
         // A log reserves room for the commit mark, so that a commit does not move the columns.
-        let is_log = entries.iter().any(|tile| !tile.prefix.is_empty() || tile.committed);
+        let is_log = entries.iter().any(|tile| !tile.epoch_label.is_empty() || tile.committed);
         let mark_width = if is_log && self.view.commits { MARK_WIDTH } else { 0 };
 
         let heading = self.catalog.format(&column.heading);

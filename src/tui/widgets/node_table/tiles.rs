@@ -3,7 +3,7 @@
 use super::TableView;
 use crate::i18n::MessageCatalog;
 use crate::i18n::text_layout::{cut, pad, width};
-use crate::model::overview::{Brief, Tile};
+use crate::model::overview::{Tile, TileShortForm};
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
 
@@ -40,12 +40,14 @@ impl Form {
 /// The text of a tile, without its mark.
 pub(super) fn text(tile: &Tile, form: Form, catalog: &MessageCatalog) -> String {
     match form {
-        Form::Whole(wording) if tile.prefix.is_empty() => wording.format(&tile.text, catalog),
-        Form::Whole(wording) => format!("{} {}", tile.prefix, wording.format(&tile.text, catalog)),
-        Form::Shrunken if tile.prefix.is_empty() || matches!(tile.brief, Brief::Letter(_)) => {
-            tile.brief.to_string()
+        Form::Whole(wording) if tile.epoch_label.is_empty() => wording.format(&tile.text, catalog),
+        Form::Whole(wording) => format!("{} {}", tile.epoch_label, wording.format(&tile.text, catalog)),
+        Form::Shrunken
+            if tile.epoch_label.is_empty() || matches!(tile.short_form, TileShortForm::Letter(_)) =>
+        {
+            tile.short_form.to_string()
         }
-        Form::Shrunken => tile.prefix.clone(),
+        Form::Shrunken => tile.epoch_label.clone(),
         Form::ShrunkenToValue => cut(&Wording::Short.format(&tile.text, catalog), SHRUNKEN_VALUE_WIDTH, "…"),
     }
 }
@@ -66,7 +68,7 @@ pub(super) fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, 
     // A view that hides commits must not give them away by their color.
     let style = if tile.is_rejection {
         theme.bad.not_bold()
-    } else if tile.strong && (view.commits || !tile.committed) {
+    } else if tile.is_saturated && (view.commits || !tile.committed) {
         theme.entry_style(tile.hue, true).bold()
     } else {
         theme.entry_style(tile.hue, false)

@@ -6,7 +6,7 @@ use super::{Item, Look, capitalized};
 use crate::diagram::Diagram;
 use crate::i18n::MessageCatalog;
 use crate::lesson::markup::{Block, Span, Style};
-use crate::lesson::sheet::{Click, SheetItem, Tone};
+use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::{Theme, UNICODE};
 
@@ -88,7 +88,7 @@ pub fn with_buttons<'t>(
     let mut spans = Vec::new();
     for (text, is_key) in parts {
         let words = if is_key { lab_button_label(text, catalog) } else { text.into() };
-        spans.push(Span { words, style: Style { key: is_key, ..Style::default() } });
+        spans.push(Span { text: words, style: Style { key: is_key, ..Style::default() } });
     }
     Item { look, blocks: vec![Block { spans, ..Block::default() }], ..Item::default() }
 }
@@ -97,7 +97,7 @@ pub fn with_buttons<'t>(
 pub fn name_lab_buttons(items: &mut [SheetItem], catalog: &MessageCatalog) {
     let spans = items.iter_mut().flat_map(|item| &mut item.blocks).flat_map(|block| &mut block.spans);
     for span in spans.filter(|span| is_key(span)) {
-        span.words = lab_button_label(&span.words, catalog);
+        span.text = lab_button_label(&span.text, catalog);
     }
 }
 
@@ -112,18 +112,18 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
         return None;
     }
 
-    let (look, mark) = match item.tone {
-        Tone::Say => (Look::Strong, ""),
-        Tone::Tell => (Look::Plain, ""),
-        Tone::Was | Tone::Past => (Look::Dim, ""),
-        Tone::Keep => (Look::Conclusion, ""),
-        Tone::Hint => (Look::Hint, ""),
-        Tone::Aim(met) => (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower }),
-        Tone::NewRule => (Look::Strong, UNICODE.star),
-        Tone::BrokenAim => (Look::Plain, UNICODE.no),
-        Tone::Answer(false) => (Look::Wrong, UNICODE.no),
-        Tone::Answer(true) | Tone::Right => (Look::Right, UNICODE.yes),
-        Tone::Open(_) | Tone::Message(_) => (Look::Choice, ""),
+    let (look, mark) = match item.role {
+        TextRole::Important => (Look::Strong, ""),
+        TextRole::Explanation => (Look::Plain, ""),
+        TextRole::Earlier | TextRole::OtherOption => (Look::Dim, ""),
+        TextRole::Conclusion => (Look::Conclusion, ""),
+        TextRole::Hint => (Look::Hint, ""),
+        TextRole::Condition(met) => (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower }),
+        TextRole::NewRule => (Look::Strong, UNICODE.star),
+        TextRole::BrokenCondition => (Look::Plain, UNICODE.no),
+        TextRole::Answer(false) => (Look::Wrong, UNICODE.no),
+        TextRole::Answer(true) | TextRole::Right => (Look::Right, UNICODE.yes),
+        TextRole::OpenOption(_) | TextRole::Message(_) => (Look::Choice, ""),
     };
     let (name, commands) = match item.click {
         Click::None => (String::new(), vec![]),
@@ -137,11 +137,11 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
 
     let mut blocks = item.blocks;
     for span in blocks.iter_mut().flat_map(|block| &mut block.spans).filter(|span| is_key(span)) {
-        span.words = button_label(&span.words, catalog);
+        span.text = button_label(&span.text, catalog);
     }
 
     // The choice to continue is highlighted in a terminal because `space` takes it, but nobody has selected it.
-    let is_highlighted = matches!(item.tone, Tone::Open(true) | Tone::Message(true));
+    let is_highlighted = matches!(item.role, TextRole::OpenOption(true) | TextRole::Message(true));
     let selected = is_highlighted && item.click != Click::Next;
     Some(Item { name, look, mark, blocks, selected, commands, ..Item::default() })
 }

@@ -110,7 +110,7 @@ fn all_votes_are_too_few(now: &Scene, run: &[Scene]) -> bool {
         now.facts
             .messages
             .iter()
-            .any(|flight| flight.letter.to() == candidate && flight.field("vote_granted") == granted)
+            .any(|flight| flight.message.to() == candidate && flight.field("vote_granted") == granted)
     };
 
     let candidates = || running(now).into_iter().filter(|node| has_role(now, *node, "candidate"));
@@ -128,7 +128,8 @@ fn n1_wins_this_election(now: &Scene, run: &[Scene]) -> bool {
 
 fn n5_steps_down_before_a_heartbeat(now: &Scene, run: &[Scene]) -> bool {
     let has_led_until_now = run[..run.len() - 1].iter().all(|scene| scene.leads(node(5)));
-    let is_from_no_leader = now.received.as_ref().is_some_and(|message| message.kind().line != "append");
+    let is_from_no_leader =
+        now.received.as_ref().is_some_and(|message| message.kind().script_name != "append");
     has_led_until_now && !now.leads(node(5)) && is_from_no_leader
 }
 

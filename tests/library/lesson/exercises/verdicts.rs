@@ -12,30 +12,31 @@ fn judge(place: &str, commands: &str) -> String {
     let mut runner = open(&lesson(id).unwrap(), task);
     let result = commands.split("; ").try_for_each(|line| runner.act(line, &mut |_| {}));
 
-    let attempt = &runner.turn().unwrap().attempt;
+    let attempt = &runner.learner_run().unwrap().attempt;
     let verdict = match result.map_err(|stop| format!("{stop:?}")) {
         Err(stop) if stop.contains("lesson.not-allowed") => "refused",
         Err(stop) => return stop,
         Ok(()) if attempt.reached.is_some() => "won",
-        Ok(()) if attempt.spoiled => "lost",
+        Ok(()) if attempt.is_lost => "lost",
         Ok(()) => "open",
     };
-    let marks: String = runner.aims().iter().map(|(_, is_met)| if *is_met { '✓' } else { '○' }).collect();
+    let marks: String =
+        runner.conditions().iter().map(|(_, is_met)| if *is_met { '✓' } else { '○' }).collect();
     format!("{verdict} {marks}")
 }
 
 fn assert_verdicts(step: usize) {
     let runs = RUNS.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    let mut faults = Vec::new();
+    let mut problems = Vec::new();
     for run in sample(runs, step) {
         let (heading, commands) = run.split_once(": ").unwrap();
         let (place, expected) = heading.split_once(' ').unwrap();
         let actual = judge(place, commands);
         if actual != expected {
-            faults.push(format!("{run}\n    is {actual}"));
+            problems.push(format!("{run}\n    is {actual}"));
         }
     }
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn home_search(query: &str) -> App {
 
 fn in_lab(action: &str, text: &str) -> App {
     let mut app = app(session("raft", &[], &[]), Language::En);
-    let _ = app.act(action);
+    let _ = app.perform(action);
     app.paste(text);
     app
 }

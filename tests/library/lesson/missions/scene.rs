@@ -17,7 +17,7 @@ pub struct Scenes {
 impl Scenes {
     /// Begins where a task starts.
     pub fn new(history: &History) -> Scenes {
-        let scenes = vec![Scene::new(history.start().facts())];
+        let scenes = vec![Scene::new(history.initial_cluster().facts())];
         Scenes { start: history.path(history.cursor()).len(), path: Vec::new(), scenes }
     }
 
@@ -28,8 +28,8 @@ impl Scenes {
         self.scenes.truncate(shared + 1);
         let mut reader = HistoryReader::new(history, path[..shared].last().copied().unwrap_or(0));
         for moment in &path[shared..] {
-            let step = reader.read(history, *moment).unwrap();
-            self.scenes.push(self.scenes.last().unwrap().after(&step, reader.sim().facts()));
+            let step = reader.move_to(history, *moment).unwrap();
+            self.scenes.push(self.scenes.last().unwrap().after(&step, reader.cluster().facts()));
         }
         self.path = path;
         &self.scenes[self.start..]
@@ -92,7 +92,7 @@ impl Scene {
     }
 
     pub fn after(&self, step: &Step, facts: Facts) -> Scene {
-        let received = step.letter.clone().filter(|_| matches!(step.event, Event::Deliver(_)));
+        let received = step.message.clone().filter(|_| matches!(step.event, Event::Deliver(_)));
         let mut next = Scene { facts, received, event: Some(step.event.clone()), ..self.clone() };
         match step.node {
             Some(node) if self.facts.profile.name == "raft" => next.note_raft(node, step, self.leads(node)),
@@ -109,13 +109,13 @@ impl Scene {
             let (index, entry) = log.last().unwrap().clone();
             self.writes.push(Write { node, index, entry, sent_at: step.number, confirmed_at: None });
         }
-        for (_, index) in &step.told {
+        for (_, index) in &step.acknowledged {
             let write =
                 self.writes.iter_mut().rfind(|write| write.node == node && Some(write.index) == *index);
             write.unwrap().confirmed_at = Some(step.number);
         }
 
-        self.applied.extend(log.iter().filter(|(index, _)| state.is_final(*index)).cloned());
+        self.applied.extend(log.iter().filter(|(index, _)| state.knows_committed(*index)).cloned());
         if self.leads(node) && !was_leader {
             self.elections.push((state.epoch, log));
         }
@@ -126,7 +126,7 @@ impl Scene {
             let Some(Datum::Ballot(ballot)) = message.field("ballot") else { continue };
             let value = message.field("value").map(|value| value.to_string()).unwrap_or_default();
             self.sent.push(Sent {
-                kind: message.kind().line.into(),
+                kind: message.kind().script_name.into(),
                 from: node,
                 ballot,
                 slot: message.field("slot"),
@@ -140,7 +140,7 @@ impl Scene {
             self.wishes.push((node, value.to_string()));
         }
 
-        if self.received.iter().chain(&step.sent).any(|message| message.kind().line == "decide") {
+        if self.received.iter().chain(&step.sent).any(|message| message.kind().script_name == "decide") {
             self.informed.insert(node);
         }
     }
@@ -167,7 +167,7 @@ impl Scene {
     }
 
     pub fn is_isolated(&self, node: NodeId) -> bool {
-        self.facts.cuts.get(node.index()).is_some_and(|cut| cut.len() == self.facts.nodes.len() - 1)
+        self.facts.cut_links.get(node.index()).is_some_and(|cut| cut.len() == self.facts.nodes.len() - 1)
     }
 
     pub fn confirmed(&self) -> impl Iterator<Item = &Write> {

@@ -95,7 +95,7 @@ fn both_sides() -> Vec<Goal> {
         },
         |now, _| {
             let logs: Vec<_> = now.nodes().map(|node| now.log(node)).collect();
-            now.facts.cuts.iter().all(|cut| cut.is_empty()) && logs.iter().all(|log| *log == logs[0])
+            now.facts.cut_links.iter().all(|cut| cut.is_empty()) && logs.iter().all(|log| *log == logs[0])
         },
     ]
 }
@@ -144,8 +144,8 @@ fn one_down() -> Vec<Goal> {
 /// Whether the latest proposal is one in which n5 gives up its own name for Momo.
 fn n5_adopts_momo(scene: &Scene) -> bool {
     let Some(propose) = scene.sent("propose").pop() else { return false };
-    let (_, wish) = scene.wishes.iter().rfind(|(node, _)| *node == propose.from).unwrap();
-    propose.from.number() == 5 && propose.value == "Momo" && wish != "Momo"
+    let (_, default_command) = scene.wishes.iter().rfind(|(node, _)| *node == propose.from).unwrap();
+    propose.from.number() == 5 && propose.value == "Momo" && default_command != "Momo"
 }
 
 fn half_accepted() -> Endings {
@@ -163,7 +163,7 @@ fn two_names() -> Vec<Goal> {
         |now, _| !now.chosen().is_empty(),
         |now, _| {
             let mut proposals =
-                now.facts.messages.iter().filter(|flight| flight.letter.kind().line == "propose");
+                now.facts.messages.iter().filter(|flight| flight.message.kind().script_name == "propose");
             proposals
                 .any(|flight| !now.chosen().contains(flight.field("value").unwrap().to_string().as_str()))
         },

@@ -44,7 +44,7 @@ pub struct Moment {
 
 impl Moment {
     fn new(sim: Box<dyn Simulation>, requests: usize, used: ([u8; 9], u8)) -> Moment {
-        let key = (sim.fingerprint(), sim.facts().ledger.digest(false, NodeRenaming::OWN));
+        let key = (sim.fingerprint(), sim.facts().safety.digest(false, NodeRenaming::IDENTITY));
         Moment { sim: sim.into(), requests, used, key }
     }
 }
@@ -79,11 +79,11 @@ impl Relation {
         let (fired, crashes) = moment.used;
         let may = |event: &Event| match event {
             Event::Deliver(_) | Event::Restart(_) => true,
-            Event::Fire(node, timer, _) => !timer.beats && fired[node.index()] < self.timeouts,
+            Event::Timeout(node, timer, _) => !timer.is_heartbeat && fired[node.index()] < self.timeouts,
             Event::Crash(_) => crashes < self.crashes,
             _ => false,
         };
-        let mut events: Vec<Event> = moment.sim.enabled().into_iter().filter(may).collect();
+        let mut events: Vec<Event> = moment.sim.enabled_events().into_iter().filter(may).collect();
         if moment.requests < self.requests {
             let command = ["X", "Y", "Z"][moment.requests];
             events.extend(self.asked.iter().map(|node| Event::Request(*node, command.into())));
@@ -99,7 +99,7 @@ impl Relation {
         let asks = matches!(event, Event::Request(..));
         let (mut fired, mut crashes) = moment.used;
         match event {
-            Event::Fire(node, ..) => fired[node.index()] += 1,
+            Event::Timeout(node, ..) => fired[node.index()] += 1,
             Event::Crash(_) => crashes += 1,
             _ => {}
         }
@@ -134,7 +134,7 @@ impl Model for Relation {
     fn properties(&self) -> Vec<Property<Relation>> {
         vec![Property::always("no guarantee is broken", |relation: &Relation, moment: &Moment| {
             let meant = |id: &str| relation.guarantee.is_none_or(|guarantee| guarantee == id);
-            !moment.sim.ledger().violations.iter().any(|violation| meant(violation.guarantee))
+            !moment.sim.safety().violations.iter().any(|violation| meant(violation.guarantee))
         })]
     }
 }

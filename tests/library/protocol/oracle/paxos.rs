@@ -99,11 +99,11 @@ impl Paxos {
             return false;
         }
         state.requests += 1;
-        let wish = state.requests;
-        state.wishes |= 1 << wish;
+        let client_value = state.requests;
+        state.wishes |= 1 << client_value;
         let round = 1 + node.highest_round.max(node.promised / 4).max(node.seen_round);
         node.highest_round = round;
-        (node.phase, node.ballot, node.wish, node.value) = (1, 4 * round + me, wish, wish);
+        (node.phase, node.ballot, node.wish, node.value) = (1, 4 * round + me, client_value, client_value);
         let ballot = node.ballot;
         model.to_all(state, (PREPARE, me), (ballot, 0), true);
         true

@@ -88,7 +88,7 @@ fn a_lesson_with_a_built_in_id_opens_as_a_file_but_has_no_link() {
 
     let namesake = HOMEWORK.replace("lost-write", "quorum");
     let error = address::open_link(&mut state, namesake.as_bytes(), "").unwrap_err();
-    assert!(state.catalog().format(&error.what).contains("already has the ID quorum"));
+    assert!(state.catalog().format(&error.message).contains("already has the ID quorum"));
     assert_eq!(progress(&state).text(), before.text());
 
     let file = folder.path().join("namesake.toml");

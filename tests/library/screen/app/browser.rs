@@ -8,7 +8,7 @@ use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::lesson::markup::Text;
 use synod::lesson::runner::Page;
-use synod::lesson::sheet::{Compactness, SheetItem, Tone, lay_out};
+use synod::lesson::sheet::{Compactness, SheetItem, TextRole, lay_out};
 use synod::model::NodeId;
 use synod::progress::record::Progress;
 use synod::storage::settings::Settings;
@@ -125,10 +125,11 @@ fn a_description_on_the_home_screen_never_ends_mid_sentence() {
 fn a_table_is_stacked_rather_than_breaking_a_word() {
     let source = "| | Leader | Number |\n|---|---|---|\n| Multi-Paxos | any proposer | ballot |";
     let run = session("raft", &[], &[]);
-    let (text, facts) = (Text::read(source, run.grammar(), &[]).unwrap(), run.facts());
-    let items = [SheetItem::new(Tone::Say, text.fill(&facts.into(), &|_| None, &|_| None).unwrap())];
+    let (text, facts) = (Text::parse(source, run.grammar(), &[]).unwrap(), run.facts());
+    let items =
+        [SheetItem::new(TextRole::Important, text.fill(&facts.into(), &|_| None, &|_| None).unwrap())];
     let lines = |columns| -> Vec<String> {
-        let rows = lay_out(&items, columns, Compactness::None, 0).into_iter();
+        let rows = lay_out(&items, columns, Compactness::NoEmptyRows, 0).into_iter();
         rows.map(|row| row.spans.into_iter().map(|(words, _)| words).collect::<String>().trim().into())
             .collect()
     };
@@ -269,6 +270,6 @@ fn solving_the_last_exercise_finishes_a_lesson_before_its_conclusion() {
     assert!(!is_finished(&state));
 
     press(&mut state, "1 k");
-    assert_eq!(state.screens.lesson().unwrap().page(), Page::Turn);
+    assert_eq!(state.screens.lesson().unwrap().page(), Page::Exercise);
     assert!(is_finished(&state));
 }

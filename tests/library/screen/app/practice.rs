@@ -4,7 +4,7 @@ use crate::common::tier::{by_tier, sample};
 use crate::screen::app::touch;
 use crate::screen::course::lesson::{home, screen};
 use crate::screen::driver::press;
-use crate::screen::harness::look_at;
+use crate::screen::harness::assert_text_snapshot;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::i18n::Language;
@@ -45,7 +45,7 @@ fn read_and_continue(state: &mut State) {
 
 /// Gives a right or a wrong answer, and waits for its consequences.
 fn answer(state: &mut State, right: bool) {
-    let (truth, count) = (practice(state).case().right(), practice(state).case().answers().count());
+    let (truth, count) = (practice(state).case().correct_index(), practice(state).case().answers().count());
     let place = if right { truth } else { (truth + 1) % count };
     press(state, &(place + 1).to_string());
     while matches!(practice(state).phase, Phase::FindingConsequence(_)) {
@@ -83,10 +83,10 @@ fn heavy_no_case_of_any_protocol_shows_the_key_of_a_sentence() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_rule_is_mastered_only_after_all_of_its_traps() {
     let mut round = Round::about(1, vec![rule("commit").unwrap()], &MasteryByRule::default(), 0).unwrap();
-    while !round.known().is_mastered("commit") {
-        assert!(round.asked().len() < 20, "{:?}", round.known());
+    while !round.mastery().is_mastered("commit") {
+        assert!(round.asked().len() < 20, "{:?}", round.mastery());
         round.advance().unwrap();
-        round.take(true);
+        round.record_answer(true);
     }
     assert!(round.asked().iter().any(|asked| asked.trap == "older-term"), "Figure 8 is among them");
 }
@@ -97,7 +97,7 @@ fn look(name: &str, state: &mut State) {
         state.language = language;
         for size in SIZES {
             let picture = screen(state, size).join("\n");
-            look_at(&format!("{name}-{}x{}-{}", size.0, size.1, language.code()), &picture);
+            assert_text_snapshot(&format!("{name}-{}x{}-{}", size.0, size.1, language.code()), &picture);
         }
     }
 }
@@ -200,7 +200,10 @@ fn play_round(topic: &str, today: u64, right: bool) -> Vec<(&'static str, Vec<St
         let case = practice(&state).case();
         asked.push((case.rule().name, question));
         // Going on at once skips the search for consequences.
-        press(&mut state, &(1 + (case.right() + usize::from(!right)) % case.answers().count()).to_string());
+        press(
+            &mut state,
+            &(1 + (case.correct_index() + usize::from(!right)) % case.answers().count()).to_string(),
+        );
         press(&mut state, "space space");
         wait(&mut state);
     }
@@ -277,7 +280,7 @@ fn heavy_every_rule_fits_80_by_24_with_its_explanation() {
 fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
     let (mut state, mut replays) = (begin(Language::En), 0);
     for _ in 0..CASES {
-        let wrong = (practice(&state).case().right() + 1) % practice(&state).case().answers().count();
+        let wrong = (practice(&state).case().correct_index() + 1) % practice(&state).case().answers().count();
         press(&mut state, &(wrong + 1).to_string());
         let seen = screen(&mut state, (80, 24)).join("\n");
         assert!(seen.contains("Wrong. "), "{seen}");
@@ -300,10 +303,10 @@ fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
 fn a_first_round_of_raft_reaches_commits_and_sets_no_trap_twice() {
     for seed in 0..6 {
         let mut round = Round::new(seed, "raft", &MasteryByRule::default()).unwrap();
-        round.take(true);
+        round.record_answer(true);
         while !round.is_over() {
             round.advance().unwrap();
-            round.take(true);
+            round.record_answer(true);
         }
         let traps: BTreeSet<_> = round.asked().iter().map(|asked| asked.trap).collect();
         let count = |rule: &str| round.asked().iter().filter(|asked| asked.rule == rule).count();
@@ -336,7 +339,7 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
         assert!(practice(&state).is_asking(), "the lesson would give the answer away");
 
         let case = practice(&state).case();
-        press(&mut state, &(1 + (case.right() + 1) % case.answers().count()).to_string());
+        press(&mut state, &(1 + (case.correct_index() + 1) % case.answers().count()).to_string());
         while matches!(practice(&state).phase, Phase::FindingConsequence(_)) {
             update::tick(&mut state, Duration::ZERO);
         }
@@ -362,8 +365,8 @@ fn proposing_the_other_reported_value_is_not_said_to_change_nothing() {
         })
         .unwrap();
 
-    if let Consequence::Lucky(example) = case.answer(own_value) {
-        assert_ne!(example.says[0].key, "practice.lucky.same");
+    if let Consequence::Harmless(example) = case.answer(own_value) {
+        assert_ne!(example.sentences[0].key, "practice.lucky.same");
     }
     assert!(!case.why(Language::Zh.catalog()).contains("phase"));
 }

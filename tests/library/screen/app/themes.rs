@@ -4,7 +4,7 @@
 
 use crate::common::folders::paths_in;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, drawn, home_lab, session};
+use crate::screen::harness::{App, app, home_lab, screen_buffer, session};
 use ratatui::buffer::Cell;
 use ratatui::style::{Color, Style};
 use std::collections::BTreeSet;
@@ -312,7 +312,7 @@ fn all_drawn_text_is_readable() {
         for (name, theme) in themes() {
             app.theme = theme;
             for size in [(160, 45), (80, 24)] {
-                let buffer = drawn(&app, size);
+                let buffer = screen_buffer(&app, size);
                 // Half blocks are pixels of a picture.
                 for cell in buffer.content().iter().filter(|cell| ![" ", "▀"].contains(&cell.symbol())) {
                     assert!(

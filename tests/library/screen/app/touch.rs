@@ -37,7 +37,7 @@ pub fn panel(state: &State) -> Panel {
     for item in panel.items() {
         assert!(item.name.is_empty() || names.insert(&item.name), "two buttons are named {}", item.name);
         let spans = item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.key);
-        for label in spans.map(|span| span.words.clone()).chain([text(item)]) {
+        for label in spans.map(|span| span.text.clone()).chain([text(item)]) {
             assert!(KEYS.iter().all(|(_, key)| *key != label), "{}: the key {label}", panel.page);
         }
     }
@@ -130,7 +130,7 @@ fn a_node_can_get_a_request_time_out_crash_and_be_cut_off() {
         assert_eq!((last_command(&state).as_str(), panel(&state).screen), (command, ScreenKind::Lab));
     }
     tap(&mut state, &["back"]);
-    assert!(state.screens.lab().unwrap().facts.cuts.iter().any(|cut| !cut.is_empty()));
+    assert!(state.screens.lab().unwrap().facts.cut_links.iter().any(|cut| !cut.is_empty()));
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn a_bug_is_injected_by_line_and_its_violation_is_played() {
     tap(&mut state, &["watch", "watch"]);
     assert!(state.screens.lab().unwrap().session.history().has_future());
     tap(&mut state, &["more", "algorithm", "line-vote-one-vote"]);
-    assert!(state.screens.lab().unwrap().facts.broken.is_empty());
+    assert!(state.screens.lab().unwrap().facts.injected_bugs.is_empty());
 }
 
 #[test]

@@ -2,7 +2,7 @@
 //!
 //! The tests read every entry of the catalogs, every key that a lesson can name, and the screens that random taps reach.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel, sample};
 use crate::screen::app::touch::{open, panel, picture, tap, text};
 use std::collections::BTreeSet;
@@ -150,9 +150,9 @@ fn faults_of(state: &mut State, panel: &Panel, size: (u16, u16)) -> Vec<String> 
     let later = ["enter", "d", "k", "r"].map(|key| button_label(key, state.catalog()));
     for item in panel.items().filter(|_| panel.button("sequence").is_some()) {
         for span in item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.key) {
-            let is_elsewhere = later.contains(&span.words) || span.words.contains(['›', '–']);
-            if !is_elsewhere && !labels.iter().any(|label| label.starts_with(&span.words)) {
-                faults.push(format!("no button {}, in: {}", span.words, text(item)));
+            let is_elsewhere = later.contains(&span.text) || span.text.contains(['›', '–']);
+            if !is_elsewhere && !labels.iter().any(|label| label.starts_with(&span.text)) {
+                faults.push(format!("no button {}, in: {}", span.text, text(item)));
             }
         }
     }
@@ -170,7 +170,7 @@ fn the_explanation_of_the_start_of_a_run_names_buttons() {
 }
 
 fn tap_at_random(address: &str, language: Language, seed: u64) -> BTreeSet<String> {
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut state = open(address, language);
     let mut faults = BTreeSet::new();
     for _ in 0..by_tier(60, 300) {

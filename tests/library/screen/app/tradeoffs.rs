@@ -1,10 +1,12 @@
 //! The screen of a trade-off, by keys and by touch.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel, sample};
 use crate::screen::app::touch::{self, panel, picture, tap};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, assert_shows, holds, lab, look, screen, shown};
+use crate::screen::harness::{
+    App, NARROW, assert_screen_snapshot, assert_shows, holds, lab, narrow_screen, screen,
+};
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::session::Session;
@@ -24,7 +26,7 @@ fn compute(app: &mut App) {
         if !matches!(app.screens.top(), Screen::Tradeoffs(_)) || app.wake_in() != Some(Duration::ZERO) {
             return;
         }
-        app.pass(Duration::ZERO);
+        app.tick(Duration::ZERO);
     }
     panic!("the runs never end");
 }
@@ -50,16 +52,16 @@ fn assert_says(app: &App, text: &str) {
 #[test]
 fn the_first_question_in_both_languages_in_ascii_and_on_a_small_screen() {
     let mut app = open("wait-or-not", "");
-    look("tradeoffs", &app, NARROW);
-    look("tradeoffs-small", &app, (40, 12));
+    assert_screen_snapshot("tradeoffs", &app, NARROW);
+    assert_screen_snapshot("tradeoffs-small", &app, (40, 12));
     press(&mut app, "L ↓ pgup");
-    look("tradeoffs-zh", &app, NARROW);
+    assert_screen_snapshot("tradeoffs-zh", &app, NARROW);
 
     press(&mut app, "L");
     app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
     for keys in ["", "x", "esc o"] {
         press(&mut app, keys);
-        assert!(shown(&mut app).is_ascii(), "{}", shown(&mut app));
+        assert!(narrow_screen(&mut app).is_ascii(), "{}", narrow_screen(&mut app));
     }
 }
 
@@ -71,7 +73,7 @@ fn every_conclusion_and_the_clients_timeout_fit_at_80x24() {
         for (timeout, without_more_text) in
             [("retry after 250 ms", "l lesson"), ("250 ms 无响应则重发", "l 相关课程")]
         {
-            let text = shown(&mut app);
+            let text = narrow_screen(&mut app);
             assert!(text.contains(timeout) && text.contains(without_more_text), "{text}");
             press(&mut app, "L");
         }
@@ -83,10 +85,10 @@ fn the_charts_grow_before_the_conclusion_appears() {
     let mut app = App(touch::open("wait-or-not", Language::En));
     app.reduced_motion = false;
     compute(&mut app);
-    app.pass(Duration::from_millis(1500));
-    let halfway = shown(&mut app);
-    app.pass(Duration::from_millis(1500));
-    let whole = shown(&mut app);
+    app.tick(Duration::from_millis(1500));
+    let halfway = narrow_screen(&mut app);
+    app.tick(Duration::from_millis(1500));
+    let whole = narrow_screen(&mut app);
 
     assert!((1..whole.matches('✗').count()).contains(&halfway.matches('✗').count()));
     assert!(!halfway.contains(CONCLUSION) && whole.contains(CONCLUSION));
@@ -100,7 +102,7 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
     assert_shows(&mut app, "n1 confirms x=57 after 10 ms. The write is lost: at 4.0");
 
     press(&mut app, "enter");
-    assert!(shown(&mut app).lines().next().unwrap().trim_end().ends_with(" 3 s"));
+    assert!(narrow_screen(&mut app).lines().next().unwrap().trim_end().ends_with(" 3 s"));
     assert!(holds(&app, "n1.store.x == 57 and n2.store.x == 36 and primaries|length == 2"));
     press(&mut app, "w enter");
     for text in
@@ -111,7 +113,7 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
     press(&mut app, "esc");
     let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
     assert!(stop.is_none());
-    assert_eq!(saved.present().fingerprint(), lab(&app).session.present().fingerprint());
+    assert_eq!(saved.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
 
     // The keys do not wait for the runs, which the lab had taken.
     press(&mut app, "esc pgdn enter");
@@ -125,18 +127,18 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
 #[test]
 fn a_change_replaces_the_conclusion_until_it_is_undone() {
     let mut app = open("wait-or-not", "");
-    let original = shown(&mut app);
+    let original = narrow_screen(&mut app);
 
     press(&mut app, "o 2 2");
-    assert!(!shown(&mut app).contains("writes lost"), "the old figures are still shown");
+    assert!(!narrow_screen(&mut app).contains("writes lost"), "the old figures are still shown");
     compute(&mut app);
     assert_shows(&mut app, "Primary-backup, 3 nodes, ack=majority");
     assert_says(&app, "The upper design can lose confirmed writes, although this run lost none.");
     assert_shows(&mut app, "CPU, disks and bandwidth are free");
-    assert!(!shown(&mut app).contains(CONCLUSION));
+    assert!(!narrow_screen(&mut app).contains(CONCLUSION));
 
     play(&mut app, "u");
-    assert_eq!(shown(&mut app), original);
+    assert_eq!(narrow_screen(&mut app), original);
 }
 
 #[test]
@@ -145,17 +147,17 @@ fn faults_are_added_and_removed_and_an_impossible_one_is_reported() {
     assert_shows(&mut app, "n2,n3 cut off");
     assert_says(&app, "The lower run skipped “leader killed” at 0 s. There is no leader.");
     assert_says(&app, "n1 is already running.");
-    let text = shown(&mut app);
+    let text = narrow_screen(&mut app);
     assert!(!text.contains("healed") && !text.contains("upper run"), "{text}");
 }
 
 #[test]
 fn the_sites_are_shown_and_another_one_can_fail_instead() {
     let mut app = open("data-centers", "");
-    look("tradeoffs-sites", &app, NARROW);
+    assert_screen_snapshot("tradeoffs-sites", &app, NARROW);
 
     play(&mut app, "k enter");
-    let text = shown(&mut app);
+    let text = narrow_screen(&mut app);
     assert!(
         text.contains("site B killed") && !text.contains("site A killed") && !text.contains("no majority"),
         "{text}"
@@ -233,7 +235,7 @@ fn the_search_finds_each_question() {
             app.paste(question.title.get(language));
             let is_it =
                 |item: &HomeItem| matches!(item, HomeItem::Tradeoff(found) if found.id == question.id);
-            assert!(app.home.items(language).iter().take(3).any(is_it), "{}", shown(&mut app));
+            assert!(app.home.items(language).iter().take(3).any(is_it), "{}", narrow_screen(&mut app));
         }
     }
 }
@@ -268,7 +270,7 @@ fn taps_move_the_cursor_change_the_experiment_and_open_the_lab() {
 fn random_keys_at_random_sizes_cause_no_panic() {
     let keys: Vec<&str> = "← → pgup pgdn ↑ ↓ k r x d o u 1 2 3 4 9 space space L ?".split(' ').collect();
     in_parallel(0..by_tier(1, 10), |seed| {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let id = &questions()[seed as usize % questions().len()].id;
         let mut app = open(id, "");
         for round in 1..=by_tier(60, 120) {
@@ -297,5 +299,5 @@ fn the_cuts_of_the_menu_add_up() {
 fn a_stored_partition_says_that_it_heals_an_earlier_cut() {
     let mut app = open("follower-reads/seed=1/1000=isolate-n3/2000=isolate-n1/end", "");
     assert_says(&app, "s replaces the earlier partition");
-    assert!(!shown(&mut app).contains("no majority"));
+    assert!(!narrow_screen(&mut app).contains("no majority"));
 }

@@ -100,5 +100,5 @@ fn a_copy_that_a_terminal_would_drop_is_refused() {
     assert!(clipboard_sequence(&"x".repeat(most)).unwrap().len() <= 100_000);
     let said = clipboard_sequence(&"x".repeat(most + 1)).unwrap_err();
     assert_eq!(said.key, "notice.copy-large");
-    assert!(said.values.iter().all(|(_, value)| value.to_string().len() == 2), "{said:?}");
+    assert!(said.arguments.iter().all(|(_, value)| value.to_string().len() == 2), "{said:?}");
 }

@@ -3,7 +3,7 @@
 use crate::screen::app::touch::{open, tap};
 use crate::screen::controls::footer::footer_cells;
 use crate::screen::driver::press;
-use crate::screen::harness::{WIDE, home_lab, lab, last_event, node, screen, shown, words};
+use crate::screen::harness::{WIDE, home_lab, lab, last_event, narrow_screen, node, screen, screen_prose};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::Event;
@@ -18,7 +18,7 @@ fn r_restarts_the_node_that_is_down() {
         press(&mut app, "r");
         assert!(lab(&app).facts.down().is_empty());
         press(&mut app, "r");
-        assert!(shown(&mut app).contains("No node is down"));
+        assert!(narrow_screen(&mut app).contains("No node is down"));
 
         tap(&mut app, &["back", "restart-other"]);
         assert!(lab(&app).facts.down().is_empty());
@@ -45,7 +45,7 @@ fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
             let selected = lab(&app).selected_message().unwrap().clone();
             assert!(lab(&app).arrives(&selected));
             press(&mut app, "space");
-            assert_eq!(last_event(&app), Event::Deliver(selected.letter.id()));
+            assert_eq!(last_event(&app), Event::Deliver(selected.message.id()));
         }
     }
 }
@@ -58,13 +58,14 @@ fn r_restarts_the_killed_leader_after_the_selection_has_moved_on() {
 
 #[test]
 fn messages_that_cannot_arrive_share_a_row_in_full_lanes() {
-    let shown = words(&mut home_lab("raft", "<elect-leader> x [in the minority] c enter c enter"), WIDE);
+    let shown =
+        screen_prose(&mut home_lab("raft", "<elect-leader> x [in the minority] c enter c enter"), WIDE);
     assert_eq!(shown.matches("╳┃").count(), 3, "{shown}");
 }
 
 #[test]
 fn the_trail_has_the_messages_that_a_second_k_drops() {
-    let shown = words(&mut home_lab("raft", "<elect-leader> c enter k k"), WIDE);
+    let shown = screen_prose(&mut home_lab("raft", "<elect-leader> c enter k k"), WIDE);
     assert_eq!(shown.matches('╳').count(), 8, "{shown}");
 }
 

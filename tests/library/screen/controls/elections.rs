@@ -1,7 +1,7 @@
 //! The lab of Multi-Paxos with `elections=on`.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, assert_shows, home_lab, lab, shown};
+use crate::screen::harness::{App, assert_shows, home_lab, lab, narrow_screen};
 
 fn open(keys: &str) -> App {
     home_lab("multi-paxos", &format!("N [Options] [elections=on] {keys}"))
@@ -16,7 +16,7 @@ fn a_dead_leader_is_replaced_and_catches_up_without_a_request() {
 
     press(&mut app, "r →*3");
     assert_shows(&mut app, "CatchUp");
-    assert_eq!(shown(&mut app).matches("applied 1").count(), 5);
+    assert_eq!(narrow_screen(&mut app).matches("applied 1").count(), 5);
 }
 
 #[test]
@@ -28,7 +28,7 @@ fn idle_heartbeats_need_no_key_and_leave_no_row() {
     assert_eq!(lab(&app).facts.step, step);
 
     press(&mut app, "space*10 c enter");
-    assert!(!shown(&mut app).contains("─ heartbeat"));
+    assert!(!narrow_screen(&mut app).contains("─ heartbeat"));
 }
 
 #[test]
@@ -55,5 +55,5 @@ fn a_leader_that_lacks_a_decision_does_not_claim_to_help() {
     let mut app =
         open("`:cluster nodes=3 seed=1` enter →*4 c enter →*3 c enter `:drop n3>n1,n2` enter c enter →*4");
     assert_shows(&mut app, "n3 does not know the decision for slot 2 either");
-    assert!(!shown(&mut app).contains("catch up"));
+    assert!(!narrow_screen(&mut app).contains("catch up"));
 }

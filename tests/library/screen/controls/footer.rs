@@ -3,7 +3,9 @@
 use crate::common::tier::sample;
 use crate::screen::course::missions;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, drawn, home_lab, lab, screen, until_quiet, words};
+use crate::screen::harness::{
+    App, NARROW, WIDE, home_lab, lab, screen, screen_buffer, screen_prose, until_quiet,
+};
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -42,7 +44,7 @@ fn column_of(key: &str, footer: &[String]) -> Option<usize> {
 }
 
 pub fn footer_cells(app: &App, (columns, rows): (u16, u16)) -> Vec<String> {
-    let buffer = drawn(app, (columns, rows));
+    let buffer = screen_buffer(app, (columns, rows));
     (0..columns).map(|x| buffer[(x, rows - 1)].symbol().into()).collect()
 }
 
@@ -97,7 +99,7 @@ fn the_ascii_footer_has_the_same_keys() {
 #[test]
 fn the_footer_does_not_say_that_the_network_menu_heals() {
     let mut app = home_lab("raft", "`:isolate n1` enter");
-    let shown = words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, WIDE);
     assert!(shown.contains("x network") && !shown.contains("x heal"), "{shown}");
 }
 

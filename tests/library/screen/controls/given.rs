@@ -1,16 +1,16 @@
 //! A given state in the lab: typing it, reading and watching the run to it, and resuming it.
 
 use crate::common::folders::paths_in;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, home_lab, lab, new_state, node, screen};
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::storage::journal;
 use synod::storage::settings::Settings;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{Flow, State, update};
 
 const FIGURE_7: [&str; 7] = [
@@ -24,11 +24,11 @@ const FIGURE_7: [&str; 7] = [
 ];
 
 fn run(app: &mut App, line: &str) {
-    update::perform(app, UiCommand::Action(Action::RunText(line.into())));
+    update::perform(app, UiCommand::LabCommand(LabCommand::RunText(line.into())));
 }
 
 fn answer(app: &App) -> String {
-    let view = Placed { text: "given".into(), column: 1 };
+    let view = LocatedText { text: "given".into(), column: 1 };
     lab(app).session.show(Some(&view), app.language.catalog()).unwrap()
 }
 
@@ -79,7 +79,7 @@ fn figure_7_is_typed_read_and_watched_on_a_small_screen() {
 #[test]
 fn the_script_in_the_pane_is_copied_and_its_run_is_left_for_the_given_state() {
     let mut app = home_lab("raft", "`:given n1 1,2; n2 1` enter");
-    let copy = |app: &mut App| match app.act("copy") {
+    let copy = |app: &mut App| match app.perform("copy") {
         Flow::Copy(sequence) => sequence,
         other => panic!("{other:?}"),
     };
@@ -139,7 +139,7 @@ fn assert_resumes(script: &str, lines: &[&str]) -> Session {
     run(&mut app, "loss 10%");
 
     let state =
-        |session: &Session| (session.run_name(), session.history().len(), session.present().fingerprint());
+        |session: &Session| (session.run_name(), session.history().len(), session.cluster().fingerprint());
     let expected = state(&lab(&app).session);
     drop(app);
     let (resumed, warning) = journal::reopen(&settings()).unwrap();
@@ -159,7 +159,7 @@ fn a_resumed_run_has_the_state_that_was_filled_in_afresh() {
         &["given n1 1 term=1 vote=n2; n2 1; n3 1"],
         &["given n1 1,1 vote=n1", "given n2 - vote=n1", "given n3 1,1 vote=n1"],
     ] {
-        assert_eq!(assert_resumes(stored, lines).contradiction(), None, "{lines:?}");
+        assert_eq!(assert_resumes(stored, lines).given_contradiction(), None, "{lines:?}");
     }
     assert_resumes("cluster paxos format=5", &["given A1: (4, fig), A2: ⊥, A3: (6, lime)"]);
 }
@@ -220,7 +220,7 @@ fn any_sequence_of_given_states_is_resumed_as_it_ran() {
         "open given",
         "u",
     ];
-    let mut random = Numbers(3);
+    let mut random = Rng(3);
     for _ in 0..by_tier(150, 2_000) {
         let lines: Vec<&str> = (0..2 + random.below(7)).map(|_| random.one_of(&LINES)).collect();
         assert_resumes("cluster raft nodes=3", &lines);

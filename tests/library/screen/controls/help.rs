@@ -1,6 +1,6 @@
 //! The lab's help.
 
-use crate::screen::harness::{NARROW, home_lab, screen, words};
+use crate::screen::harness::{NARROW, home_lab, screen, screen_prose};
 use synod::i18n::Language;
 use synod::tui::lab::keys::help_lines;
 use synod::tui::theme::{Depth, Theme, ThemeName};
@@ -29,7 +29,7 @@ fn the_first_page_of_the_help_has_every_key() {
 fn a_command_can_be_typed_while_the_help_is_open() {
     let mut app = home_lab("raft", "? `:kill n2` enter");
     assert!(app.screens.help().is_none());
-    assert!(words(&mut app, NARROW).contains("n2 crashes"));
+    assert!(screen_prose(&mut app, NARROW).contains("n2 crashes"));
 }
 
 #[test]

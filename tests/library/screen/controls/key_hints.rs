@@ -45,7 +45,7 @@ impl Observed {
 
 /// Whether the last event is of this kind.
 fn last(app: &App, is: fn(&Event) -> bool) -> bool {
-    lab(app).session.history().last().is_some_and(|step| is(&step.event))
+    lab(app).session.history().last_step().is_some_and(|step| is(&step.event))
 }
 
 fn asks(app: &App, ask: MenuKind) -> bool {
@@ -68,7 +68,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "go-there" => now.cursor != before.cursor && now.moments == before.moments,
         "walk" => now.told != before.told && now.cursor == before.cursor,
         "play-found" => now.branches == before.branches + 1,
-        "time-out" => last(app, |event| matches!(event, Event::Fire(..))) || asks(app, MenuKind::Leader),
+        "time-out" => last(app, |event| matches!(event, Event::Timeout(..))) || asks(app, MenuKind::Leader),
         "crash" => now.down == before.down + 1,
         "restart" => now.down + 1 == before.down,
         "drop-sent" => last(app, |event| matches!(event, Event::Drop(_))) && now.down == before.down,
@@ -77,12 +77,16 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "request" => types(app, "request n"),
         "search" => types(app, "/"),
         "line" => types(app, ":"),
-        "why" => asks(app, MenuKind::Why) || lab(app).selected_step().is_some() && now.focus == Pane::Now,
+        "why" => {
+            asks(app, MenuKind::Why) || lab(app).selected_step().is_some() && now.focus == Pane::Explanation
+        }
         "view" => asks(app, MenuKind::View),
         "algorithm" => (now.focus == Pane::Algorithm) != (before.focus == Pane::Algorithm),
         "break" if before.focus == Pane::Algorithm => !lab(app).listing().bugs_of_selected_line().is_empty(),
         "break" => asks(app, MenuKind::BreakRule),
-        "change-line" => asks(app, MenuKind::LineBugs) || last(app, |event| matches!(event, Event::Mend(_))),
+        "change-line" => {
+            asks(app, MenuKind::LineBugs) || last(app, |event| matches!(event, Event::FixBug(_)))
+        }
         "find-bug" => asks(app, MenuKind::FindBug),
         "palette" => asks(app, MenuKind::Palette),
         "links" => asks(app, MenuKind::Network),
@@ -148,7 +152,7 @@ fn each_key_of_the_lab_does_what_its_label_says() {
     for (scene, at) in sample(SCENES, 15) {
         let app = at();
         for (key, label) in help_keys(&app) {
-            let Some((_, UiCommand::Action(_))) = binding(&app, key) else { continue };
+            let Some((_, UiCommand::LabCommand(_))) = binding(&app, key) else { continue };
             let (action, _) = keys::resolve(lab(&app), key).unwrap();
             let name = action.name();
             let (mut app, before) = (at(), Observed::of(lab(&app)));
@@ -250,13 +254,13 @@ fn learn(id: &str, task: usize) -> App {
 /// Whether the lesson did what the key means.
 fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
     let events =
-        |app: &App| app.screens.lesson().and_then(|story| Some(story.runner.turn()?.attempt.events()));
+        |app: &App| app.screens.lesson().and_then(|story| Some(story.runner.learner_run()?.attempt.events()));
     let position = |app: &App| app.screens.lesson().map(|story| (story.runner.position().task, story.page()));
     match meaning {
         UiCommand::Continue | UiCommand::SkipPage | UiCommand::Back => {
             position(now) != position(before) || now.notice.is_some()
         }
-        UiCommand::Deliver | UiCommand::Do(_) => events(now) > events(before) || now.notice.is_some(),
+        UiCommand::Deliver | UiCommand::ApplyVerb(_) => events(now) > events(before) || now.notice.is_some(),
         UiCommand::DeliverPhase => events(now) > events(before),
         UiCommand::Undo | UiCommand::StepBack => events(now) < events(before),
         UiCommand::SelectIndex(option) => now.screens.lesson().unwrap().runner.chosen() == Some(*option),

@@ -2,7 +2,9 @@
 
 use crate::common::tier::sample;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, drawn, lab, look, new_state, rows, screen, session};
+use crate::screen::harness::{
+    App, app, assert_screen_snapshot, lab, new_state, rows, screen, screen_buffer, session,
+};
 use crate::screen::picture::busy_map::layout;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Rect;
@@ -11,7 +13,7 @@ use synod::i18n::Language;
 use synod::lesson::lesson;
 use synod::model::Event;
 use synod::session::{Session, show::VIEWS};
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
 use synod::tui::lab::overlay::Overlay;
@@ -32,7 +34,7 @@ pub fn led(lines: &[&str]) -> App {
 }
 
 fn first(app: &App) -> String {
-    rows(&drawn(app, WIDE)).remove(0)
+    rows(&screen_buffer(app, WIDE)).remove(0)
 }
 
 /// Whether a character at the end of a row belongs to a frame, or is blank.
@@ -42,12 +44,12 @@ pub fn is_frame(ch: char) -> bool {
 
 /// The text of the open pane or menu in one line, or else of the whole screen.
 pub fn column(app: &App) -> String {
-    let (rows, panes) = (rows(&drawn(app, WIDE)), &lab(app).panes);
+    let (rows, panes) = (rows(&screen_buffer(app, WIDE)), &lab(app).panes);
     let layout = layout(app, Rect::new(0, 0, WIDE.0, WIDE.1));
     let area = match app.screens.overlay() {
         Some(Overlay::Menu(_)) => layout.window,
         Some(_) => Rect::new(layout.panel.x, 1, layout.panel.width, WIDE.1 - 2),
-        None if panes.side().is_some() || panes.focus() == Pane::Now => layout.panel,
+        None if panes.side().is_some() || panes.focus() == Pane::Explanation => layout.panel,
         None => Rect::new(0, 0, WIDE.0, WIDE.1),
     };
     let text = area.rows().map(|row| rows[usize::from(row.y)].chars().skip(row.x.into()).collect::<String>());
@@ -59,7 +61,7 @@ pub fn column(app: &App) -> String {
 
 /// Clicks on a text.
 pub fn click(app: &mut App, size: (u16, u16), text: &str) {
-    let rows = rows(&drawn(app, size));
+    let rows = rows(&screen_buffer(app, size));
     let found =
         rows.iter().enumerate().find_map(|(y, row)| Some((y, row[..row.find(text)?].chars().count())));
     let (y, x) = found.unwrap_or_else(|| panic!("no {text} in {rows:#?}"));
@@ -77,7 +79,7 @@ fn the_status_line_names_the_leader_and_a_violation() {
     let old = led(&["fire n3 election"]);
     assert!(first(&old).contains("term 2 · n1 still leads term 1"), "{}", first(&old));
     let broken = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
-    let name = format!("guarantee.{}.name", lab(&broken).facts.ledger.violations[0].guarantee);
+    let name = format!("guarantee.{}.name", lab(&broken).facts.safety.violations[0].guarantee);
     assert!(first(&broken).contains(broken.catalog().get(&name)), "{}", first(&broken));
 }
 
@@ -95,7 +97,7 @@ fn a_predicted_effect_is_the_real_one() {
 
         // An idle heartbeat leaves the last explanation in place, but `play` describes it.
         if lab(&app).explanation_texts() == explained {
-            let step = lab(&app).session.history().last().unwrap();
+            let step = lab(&app).session.history().last_step().unwrap();
             let profile = lab(&app).facts.profile;
             let line = synod::session::describe::line(0, step, profile, Language::En.catalog());
             assert!(line.contains(&predicted), "{predicted}\n{line}");
@@ -125,9 +127,9 @@ fn selecting_a_node_previews_its_crash() {
 fn space_performs_the_selected_event() {
     let mut app = led(&["request n1 x"]);
     press(&mut app, "↓ ↓");
-    let id = lab(&app).selected_message().unwrap().letter.id();
+    let id = lab(&app).selected_message().unwrap().message.id();
     press(&mut app, "space");
-    let last = |app: &App| lab(app).session.history().last().unwrap().event.clone();
+    let last = |app: &App| lab(app).session.history().last_step().unwrap().event.clone();
     assert_eq!(last(&app), Event::Deliver(id));
     // Timers follow the messages.
     while lab(&app).selection.event != lab(&app).pending_events().last().copied() {
@@ -135,7 +137,7 @@ fn space_performs_the_selected_event() {
     }
     assert!(column(&app).contains("'s election timeout in "), "{}", column(&app));
     press(&mut app, "space");
-    assert!(matches!(last(&app), Event::Fire(_, timer, _) if timer.name == "election"));
+    assert!(matches!(last(&app), Event::Timeout(_, timer, _) if timer.name == "election"));
 }
 
 #[test]
@@ -146,7 +148,7 @@ fn rare_panes_open_over_the_right_column_and_close_with_esc() {
             for pane in Pane::ALL.into_iter().filter(|pane| pane.is_side_pane()) {
                 let mut app =
                     app(session("raft", &[], &["fire n1 election", "settle", "request n1 x"]), language);
-                let _ = app.act(pane.title().trim_start_matches("pane."));
+                let _ = app.perform(pane.name());
                 let seen = screen(&mut app, size);
                 // The algorithm is titled with its protocol and paper.
                 let title =
@@ -164,11 +166,11 @@ fn tab_visits_every_pane() {
     for size in SIZES {
         let mut app = led(&["request n1 x"]);
         let _ = screen(&mut app, size);
-        for pane in [Pane::Now, Pane::Servers, Pane::Time, Pane::Next] {
+        for pane in [Pane::Explanation, Pane::Nodes, Pane::Timeline, Pane::InFlight] {
             press(&mut app, "tab");
             assert_eq!(lab(&app).panes.focus(), pane);
             let seen = screen(&mut app, size);
-            let shown = if pane == Pane::Now { app.catalog().get("pane.now") } else { "index 1" };
+            let shown = if pane == Pane::Explanation { app.catalog().get("pane.now") } else { "index 1" };
             assert!(seen.contains(shown), "{size:?} {pane:?}\n{seen}");
         }
     }
@@ -184,7 +186,7 @@ fn two_keys_explain_a_missing_vote() {
     assert!(column(&app).contains("already voted for n3 in term 1"), "{}", column(&app));
     // It returns to where the question came from, and the arrows select what `space` delivers.
     press(&mut app, "esc");
-    assert_eq!(lab(&app).panes.focus(), Pane::Next);
+    assert_eq!(lab(&app).panes.focus(), Pane::InFlight);
     let before = lab(&app).current_event();
     press(&mut app, "↓");
     assert_ne!(lab(&app).current_event(), before);
@@ -255,7 +257,7 @@ fn restarting_a_run_keeps_the_old_one() {
 #[test]
 fn the_map_names_each_node_once() {
     let mut app = led(&[]);
-    app.act("map");
+    app.perform("map");
     let map = layout(&app, Rect::new(0, 0, 160, 45)).map;
     let seen = screen(&mut app, (160, 45));
     let rows = seen.lines().skip(map.y.into()).take(map.height.into());
@@ -298,11 +300,11 @@ fn a_server_is_cut_off_with_two_keys() {
     assert!(screen(&mut app, WIDE).contains("minority"));
     // Links that are already cut stay cut, even if only in one direction.
     press(&mut app, "5 x o esc");
-    let is_alone = |app: &App, node: usize| lab(app).facts.cuts[node].len() == 4;
-    assert!(is_alone(&app, 0) && is_alone(&app, 4) && !is_alone(&app, 1), "{:?}", lab(&app).facts.cuts);
+    let is_alone = |app: &App, node: usize| lab(app).facts.cut_links[node].len() == 4;
+    assert!(is_alone(&app, 0) && is_alone(&app, 4) && !is_alone(&app, 1), "{:?}", lab(&app).facts.cut_links);
     let mut one_way = led(&["cut n1>n2"]);
     press(&mut one_way, "5 x o esc");
-    assert!(lab(&one_way).facts.cuts[0].len() == 2 && is_alone(&one_way, 4));
+    assert!(lab(&one_way).facts.cut_links[0].len() == 2 && is_alone(&one_way, 4));
     press(&mut app, "x a esc");
     assert!(!screen(&mut app, WIDE).contains("minority"));
 }
@@ -317,7 +319,7 @@ fn the_lab_shows_the_nodes_of_a_lesson() {
     press(&mut app, "tab");
     let seen = screen(&mut app, WIDE).replace("● ", "").replace(['[', ']'], "");
     for node in nodes {
-        assert!(seen.contains(&format!("{} {}", node.id, app.catalog().get(node.status.word))), "{seen}");
+        assert!(seen.contains(&format!("{} {}", node.id, app.catalog().get(node.status.role_key))), "{seen}");
     }
     press(&mut app, "esc");
     assert!(app.screens.lab().is_none() && app.screens.lesson().is_some());
@@ -353,7 +355,7 @@ fn a_click_selects_and_a_second_one_opens() {
             let _ = app.mouse(mouse, Rect::new(0, 0, size.0, size.1));
         };
         click_second(&mut app);
-        assert_eq!(lab(&app).selected_message().unwrap().letter.id().to_string(), id);
+        assert_eq!(lab(&app).selected_message().unwrap().message.id().to_string(), id);
         click_second(&mut app);
         assert_eq!(lab(&app).facts.step, step + 1, "{size:?}");
         click(&mut app, size, "n4 follower");
@@ -375,24 +377,24 @@ fn a_click_selects_and_a_second_one_opens() {
 fn the_run_matches_snapshots() {
     let mut raft = led(&["request n1 x=1", "settle", "crash n4", "request n1 x=2", "step 3"]);
     press(&mut raft, "s ↑ ↑");
-    look("sequence", &raft, WIDE);
-    look("sequence", &raft, (40, 12));
+    assert_screen_snapshot("sequence", &raft, WIDE);
+    assert_screen_snapshot("sequence", &raft, (40, 12));
     let mut app = app(session("raft", &["commit-old-term"], &["fire n1 election", "settle"]), Language::Zh);
     press(&mut app, "v [Compare runs] [Without the bug]");
-    look("beside", &app, (160, 45));
-    look("beside", &app, (80, 24));
+    assert_screen_snapshot("beside", &app, (160, 45));
+    assert_screen_snapshot("beside", &app, (80, 24));
 }
 
 #[test]
 fn views_of_show_open_from_the_menu() {
-    for (page, view) in VIEWS.iter().filter(|view| view.in_lab).enumerate() {
+    for (page, view) in VIEWS.iter().filter(|view| view.is_in_lab_menu).enumerate() {
         let mut app = led(&[]);
         app.screens.lab_mut().unwrap().panes.show_timeline(false);
         press(&mut app, &format!("v [Timeline] tab*{page}"));
         assert!(lab(&app).panes.has_timeline());
         assert_eq!(lab(&app).panes.side(), Some(Pane::Printed));
         let printed =
-            lab(&app).session.show(Some(&Placed { text: view.name.into(), column: 1 }), app.catalog());
+            lab(&app).session.show(Some(&LocatedText { text: view.name.into(), column: 1 }), app.catalog());
         let seen = screen(&mut app, SIZES[0]);
         assert!(seen.contains(printed.unwrap().lines().next().unwrap()), "{}\n{seen}", view.name);
         press(&mut app, "esc");

@@ -3,14 +3,14 @@
 use crate::common::tier::in_parallel;
 use crate::screen::driver::{labels, menu, press, press_without_frames};
 use crate::screen::harness::{
-    App, NARROW, WIDE, assert_shows, holds, home_lab, is_cut, lab, last_event, node, render, rows, shown,
-    wait_for_failing_run, words,
+    App, NARROW, WIDE, assert_shows, holds, home_lab, is_cut, lab, last_event, narrow_screen, node, render,
+    rows, screen_prose, wait_for_failing_run,
 };
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::model::Event;
 use synod::session::OtherRun;
-use synod::tui::action::{Action, MenuKind, UiCommand};
+use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::app::{Flow, update};
 use synod::tui::lab::Notice;
 use synod::tui::lab::overlay::Overlay;
@@ -70,7 +70,7 @@ impl Crawler {
                 };
                 self.results.insert(name, result);
             }
-            if let UiCommand::Action(Action::Menu(next)) = item.command {
+            if let UiCommand::LabCommand(LabCommand::Menu(next)) = item.command {
                 self.visit_menu(state, next, visited);
             }
         }
@@ -89,7 +89,7 @@ impl Crawler {
 
             press_without_frames(&mut app, "enter");
             let has_started = lab(&app).search_task().is_some() || lab(&app).panes.side().is_some();
-            assert!(has_started && app.screens.overlay().is_none(), "{name}\n{}", shown(&mut app));
+            assert!(has_started && app.screens.overlay().is_none(), "{name}\n{}", narrow_screen(&mut app));
             play_on(&mut app, &name);
             searches.push(name);
         }
@@ -106,7 +106,7 @@ impl Crawler {
         let before = (render(&mut app), lab(&app).origin());
 
         update::perform(&mut app, item.command.clone());
-        if item.command == UiCommand::Action(Action::SavePhases) {
+        if item.command == UiCommand::LabCommand(LabCommand::SavePhases) {
             remove_saved_picture(&app);
         }
         // A prompt for the rest of a command must suggest something that works.
@@ -136,7 +136,7 @@ fn play_on(app: &mut App, name: &str) {
 
 fn remove_saved_picture(app: &App) {
     let Some(Notice::Info(notice)) = &lab(app).notice else { return };
-    let mut values = notice.values.iter().map(|(_, value)| value.to_string());
+    let mut values = notice.arguments.iter().map(|(_, value)| value.to_string());
     std::fs::remove_file(values.find(|value| value.ends_with(".svg")).unwrap()).unwrap();
 }
 
@@ -152,7 +152,7 @@ fn assert_no_internal_error(app: &mut App, name: &str) {
     // Only a run with other bugs, or another branch, may be unable to follow.
     let session = &lab(app).session;
     if let Some(twin) =
-        session.twin().filter(|twin| !matches!(twin.other(), OtherRun::Rules(_) | OtherRun::Branch(_)))
+        session.twin().filter(|twin| !matches!(twin.other(), OtherRun::Bugs(_) | OtherRun::Branch(_)))
     {
         let refusal = (0..=session.history().len()).find_map(|moment| twin.refusal(moment));
         assert!(refusal.is_none(), "{name}: {refusal:?}");
@@ -183,7 +183,7 @@ fn every_entry_of_every_menu_works() {
 #[test]
 fn equal_timeouts_expire_in_one_phase_and_split_the_first_vote() {
     let mut app = home_lab("raft", "N [Options] [timeouts=equal]");
-    assert!(!shown(&mut app).contains("shortest"));
+    assert!(!narrow_screen(&mut app).contains("shortest"));
     for keys in ["→", "u →"] {
         press(&mut app, keys);
         assert_eq!(lab(&app).facts.step, 5);
@@ -195,10 +195,10 @@ fn equal_timeouts_expire_in_one_phase_and_split_the_first_vote() {
 #[test]
 fn with_leases_the_offered_read_uses_one() {
     let mut app = home_lab("raft", "N [Options] [lease=on] <elect-leader> <commit-write>");
-    app.act("read");
+    app.perform("read");
     press(&mut app, "enter");
     assert!(matches!(last_event(&app), Event::Read(_, _, "lease")));
-    assert!(lab(&app).facts.clients.newest().next().unwrap().1.reply().is_some());
+    assert!(lab(&app).facts.clients.newest_first().next().unwrap().1.reply().is_some());
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn the_list_of_searches_has_its_whole_heading_on_a_narrow_screen() {
 fn a_verdict_names_no_bug_if_none_is_injected() {
     let mut app = home_lab("two-phase-commit", "/ enter");
     wait_for_failing_run(&mut app, "No progress");
-    assert!(!words(&mut app, WIDE).contains("the bug"));
+    assert!(!screen_prose(&mut app, WIDE).contains("the bug"));
 }
 
 #[test]
@@ -249,7 +249,7 @@ fn paxos_offers_neither_logs_nor_past_leaders() {
     let mut app = home_lab("paxos", "→*6 N");
     assert!(!labels(&app).concat().contains("given logs"));
     press(&mut app, "esc v [Timeline]");
-    assert!(lab(&app).panes.has_timeline() && !words(&mut app, NARROW).contains("eaders"));
+    assert!(lab(&app).panes.has_timeline() && !screen_prose(&mut app, NARROW).contains("eaders"));
     assert_shows(&mut home_lab("raft", "<elect-leader> v [Timeline]"), "has been the leader");
 }
 
@@ -263,7 +263,7 @@ fn home_end_and_the_page_keys_move_through_lists() {
             assert_eq!(menu(&app).selected, expected, "{keys} {key}");
         }
     }
-    let after = |keys| shown(&mut home_lab("raft", keys));
+    let after = |keys| narrow_screen(&mut home_lab("raft", keys));
     assert_eq!(after("a end"), after("a home ↑"));
     assert_ne!(after("a end"), after("a home"));
 }

@@ -1,6 +1,6 @@
 //! `→` and `space` show what they do, and the run does not depend on that.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::key;
 use crate::screen::harness::{App, NARROW, WIDE, home_lab, lab, render, rows};
@@ -15,7 +15,7 @@ fn frames_after(app: &mut App, name: &str) -> (Vec<Vec<String>>, Duration) {
     while let Some(interval) = app.wake_in() {
         assert!(interval <= Duration::from_secs(1) / 30);
         time += interval;
-        assert!(app.pass(interval));
+        assert!(app.tick(interval));
         frames.push(rows(&render(app)));
     }
     (frames, time)
@@ -40,7 +40,7 @@ fn votes_travel_and_are_counted_one_by_one() {
 
         let trackers = frames.iter().map(|frame| frame.iter().find(|row| row.contains("Votes")));
         assert!(changes(trackers) >= 2, "{frames:#?}");
-        assert!(!app.pass(Duration::from_secs(1)), "an idle lab draws nothing");
+        assert!(!app.tick(Duration::from_secs(1)), "an idle lab draws nothing");
     }
 }
 
@@ -89,7 +89,7 @@ fn the_same_keys_give_the_same_run_and_last_frame_at_any_speed() {
         "w enter ↓ esc",
     ];
     for (seed, entry) in (0..by_tier(6, 120)).zip(PROTOCOLS.iter().cycle()) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let size = random.one_of(&[NARROW, NARROW, WIDE, (200, 55), (40, 12)]);
         let keys: Vec<&str> = (0..by_tier(14, 40)).flat_map(|_| random.one_of(&KEYS).split(' ')).collect();
 
@@ -104,12 +104,12 @@ fn the_same_keys_give_the_same_run_and_last_frame_at_any_speed() {
                 }
                 app.key(key(name).unwrap());
                 for _ in 0..2 {
-                    if app.pass(Duration::from_millis(random.one_of(pauses_ms))) {
+                    if app.tick(Duration::from_millis(random.one_of(pauses_ms))) {
                         render(&mut app);
                     }
                 }
             }
-            app.pass(Duration::from_secs(1));
+            app.tick(Duration::from_secs(1));
             (lab(&app).session.script(), render(&mut app))
         };
 

@@ -7,7 +7,7 @@ use crate::screen::harness::{App, home_lab, is_cut, lab, render, screen};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use synod::diagram::areas::Area;
 use synod::i18n::Language;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::toolbar::Toolbar;
 use synod::tui::app::{State, address, update};
 use synod::tui::lab::pane::Target;
@@ -154,7 +154,7 @@ fn a_second_click_delivers_only_the_message_that_it_hits() {
     let (mut clicked, mut deliveries) = (Vec::new(), 0);
 
     for (Area { column, row, .. }, command) in hit_map.regions.clone() {
-        let Some(UiCommand::Action(Action::Select(_, Some(target)))) = command else { continue };
+        let Some(UiCommand::LabCommand(LabCommand::Select(_, Some(target)))) = command else { continue };
         if hit_map.at(column, row) != command.as_ref() || clicked.contains(&target) {
             continue;
         }

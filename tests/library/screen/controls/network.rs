@@ -1,11 +1,13 @@
 //! The network menu: partitions, slow and lossy links, and healing them.
 
 use crate::common::options;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::app::touch::tap;
 use crate::screen::driver::{labels, press};
-use crate::screen::harness::{self, App, five_node_lab, home_lab, is_cut, lab, node, screen, shown, words};
+use crate::screen::harness::{
+    self, App, five_node_lab, home_lab, is_cut, lab, narrow_screen, node, screen, screen_prose,
+};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{Event, NodeSet};
@@ -14,7 +16,7 @@ use synod::tui::lab::overlay::Overlay;
 /// Checks that no message escaped a slow or lossy link. Returns the number of slow ones that arrived.
 fn check_deliveries(app: &App, context: &str) -> usize {
     let history = lab(app).session.history();
-    let mut cluster = history.start();
+    let mut cluster = history.initial_cluster();
     let mut slow_arrivals = 0;
 
     for moment in history.path(history.cursor()).into_iter().map(|id| history.moment(id).unwrap()) {
@@ -22,8 +24,8 @@ fn check_deliveries(app: &App, context: &str) -> usize {
             assert!(!cluster.will_lose(id), "{context}: step {}", moment.step);
 
             let facts = cluster.facts();
-            let flight = facts.messages.iter().find(|flight| flight.letter.id() == id).unwrap();
-            if flight.due - flight.sent > 15 {
+            let flight = facts.messages.iter().find(|flight| flight.message.id() == id).unwrap();
+            if flight.due - flight.sent_at > 15 {
                 let mut timers = facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
                 assert!(moment.time >= flight.due, "{context}: step {} is early", moment.step);
                 assert!(timers.all(|(_, due)| *due >= flight.due), "{context}: a timer was passed over");
@@ -38,11 +40,11 @@ fn check_deliveries(app: &App, context: &str) -> usize {
 #[test]
 fn a_slow_link_makes_a_follower_time_out_and_depose_the_leader() {
     let mut app = home_lab("raft", "<elect-leader> → x [Single links] h esc c enter →");
-    assert!(shown(&mut app).contains("n3, n4 and n5 append"), "{}", shown(&mut app));
+    assert!(narrow_screen(&mut app).contains("n3, n4 and n5 append"), "{}", narrow_screen(&mut app));
 
     press(&mut app, "→*3");
-    assert!(shown(&mut app).contains("n2 starts an election"), "{}", shown(&mut app));
-    assert!(shown(&mut app).contains("The timer ran out first: the next slow message is still"));
+    assert!(narrow_screen(&mut app).contains("n2 starts an election"), "{}", narrow_screen(&mut app));
+    assert!(narrow_screen(&mut app).contains("The timer ran out first: the next slow message is still"));
     press(&mut app, "→");
     assert_eq!(lab(&app).facts.leaders().count(), 0);
 }
@@ -55,7 +57,7 @@ fn a_slow_message_arrives_when_it_is_due_and_after_earlier_timers() {
     for entry in PROTOCOLS {
         let mut slow_arrivals = 0;
         for seed in 0..by_tier(1, 24) {
-            let mut random = Numbers(seed);
+            let mut random = Rng(seed);
             let mut keys = format!("`:slow {}` enter →*4", SLOW[seed as usize % SLOW.len()]);
             keys.extend((0..by_tier(6, 20)).map(|_| format!(" {}", random.one_of(&KEYS))));
 
@@ -70,23 +72,27 @@ fn a_slow_message_arrives_when_it_is_due_and_after_earlier_timers() {
 fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
     for entry in PROTOCOLS {
         let mut app = five_node_lab(entry.profile.name, "x [Lose 20%]");
-        assert!(shown(&mut app).contains("The network now loses 20% of new messages"));
+        assert!(narrow_screen(&mut app).contains("The network now loses 20% of new messages"));
 
         press(&mut app, "`:loss 100%` enter");
         press(&mut app, if entry.profile.name == "raft" { "→ →" } else { "c enter →" });
         assert!(
-            harness::words(&mut app, (200, 55)).contains("The network loses n1's"),
+            harness::screen_prose(&mut app, (200, 55)).contains("The network loses n1's"),
             "{}",
-            shown(&mut app)
+            narrow_screen(&mut app)
         );
         app.language = Language::Zh;
-        assert!(harness::words(&mut app, (200, 55)).contains("网络丢包"), "{}", shown(&mut app));
+        assert!(
+            harness::screen_prose(&mut app, (200, 55)).contains("网络丢包"),
+            "{}",
+            narrow_screen(&mut app)
+        );
     }
 }
 
 #[test]
 fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
-    let faults = |app: &App| (is_cut(app), lab(app).facts.slow.len(), lab(app).loss());
+    let faults = |app: &App| (is_cut(app), lab(app).facts.slow_links.len(), lab(app).loss());
     for entry in PROTOCOLS {
         let mut app = home_lab(
             entry.profile.name,
@@ -112,7 +118,7 @@ fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
 #[test]
 fn a_phase_stops_at_a_lost_heartbeat() {
     let mut app = home_lab("raft", "<elect-leader> → x [Lose 20%] →");
-    assert!(shown(&mut app).contains("The network loses n"), "{}", shown(&mut app));
+    assert!(narrow_screen(&mut app).contains("The network loses n"), "{}", narrow_screen(&mut app));
     for size in [(80, 24), (120, 36)] {
         let text = screen(&mut app, size);
         assert!(text.contains("20%"), "{text}");
@@ -127,7 +133,7 @@ fn a_phase_finds_a_timeout_that_is_far_off_or_up_to_chance() {
         "`:timeouts n3=20..300` enter",
         "`:cut n1>n3` enter",
     ] {
-        let text = shown(&mut home_lab("raft", &format!("<elect-leader> → {fault} →")));
+        let text = narrow_screen(&mut home_lab("raft", &format!("<elect-leader> → {fault} →")));
         assert!(text.contains("n3 starts an election"), "{fault:?}: {text}");
     }
 }
@@ -148,7 +154,7 @@ fn two_keys_put_the_driver_in_the_minority_and_two_more_heal() {
         assert_eq!(first, format!("{label} in the minority"));
         press(&mut app, "enter");
         let facts = &lab(&app).facts;
-        let sides: Vec<NodeSet> = facts.config.all().map(|node| facts.connected_to(node)).collect();
+        let sides: Vec<NodeSet> = facts.config.node_ids().map(|node| facts.connected_to(node)).collect();
         assert!(sides[0].len() == 2 && sides.iter().any(|side| side.len() == 3), "{protocol}: {sides:?}");
         assert!(app.screens.overlay().is_none());
         press(&mut app, "x enter");
@@ -219,10 +225,10 @@ fn the_items_of_the_network_menu_keep_their_digits() {
 #[test]
 fn a_side_is_not_called_a_majority_if_too_few_of_its_nodes_are_up() {
     let mut app = home_lab("raft", "<elect-leader> x [in the minority]");
-    app.act("map");
-    assert!(words(&mut app, (120, 36)).contains("majority: 3 of 5"));
+    app.perform("map");
+    assert!(screen_prose(&mut app, (120, 36)).contains("majority: 3 of 5"));
     press(&mut app, "4 k");
-    let shown = words(&mut app, (120, 36));
+    let shown = screen_prose(&mut app, (120, 36));
     assert!(shown.contains("only 2 of 5 up here") && !shown.contains("majority: 3"), "{shown}");
 }
 
@@ -233,7 +239,7 @@ fn space_loses_the_messages_that_the_user_did_not_pick() {
     press(&mut app, "↓ space*4");
     let copies = harness::lab(&app).facts.nodes.iter().filter(|node| node.log().unwrap().last_index() == 1);
     assert_eq!(copies.count(), 2, "only the selected message arrives");
-    assert!(!harness::lab(&app).facts.nodes[0].is_final(1));
+    assert!(!harness::lab(&app).facts.nodes[0].knows_committed(1));
 }
 
 #[test]
@@ -270,10 +276,10 @@ fn a_ready_made_partition_leaves_a_running_majority_if_enough_nodes_are_up() {
             press(&mut app, &format!("x [{item}]"));
             let facts = &lab(&app).facts;
             let is_majority =
-                |side: &NodeSet| side.among(options::acceptors(facts)).len() >= facts.config.quorum();
+                |side: &NodeSet| side.intersection(options::acceptors(facts)).len() >= facts.config.quorum();
             let running = facts.nodes.iter().filter(|node| node.up);
             let majority = running.map(|node| facts.connected_to(node.id)).find(is_majority);
-            let majority = majority.filter(|side| side.among(facts.down()).is_empty());
+            let majority = majority.filter(|side| side.intersection(facts.down()).is_empty());
             assert_eq!(
                 majority.map(|side| side.contains(driver)),
                 Some(has_driver),

@@ -4,7 +4,7 @@ use crate::common::folders::paths_in;
 use crate::common::tier::sample;
 use crate::screen::app::touch::{open, tap};
 use crate::screen::driver::{item_index, item_key, labels, press};
-use crate::screen::harness::{NARROW, five_node_lab, home_lab, lab, screen, words};
+use crate::screen::harness::{NARROW, five_node_lab, home_lab, lab, screen, screen_prose};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::Event;
@@ -47,7 +47,7 @@ fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
         let key = format!("situation.{}", path.file_stem().unwrap().to_string_lossy());
         let open = if key.ends_with("-separate") { home_lab } else { five_node_lab };
         let mut app = open(expected.setup().profile().name, "N");
-        if let [bug] = expected.setup().broken[..] {
+        if let [bug] = expected.setup().injected_bugs[..] {
             press(&mut app, &format!("esc `:break {}` enter g", bug.name));
         } else {
             let label = app.catalog().get(key.trim_end_matches("-separate")).split(" (").next().unwrap();
@@ -56,7 +56,7 @@ fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
         while lab(&app).session.history().has_future() {
             press(&mut app, "→");
         }
-        assert_eq!(lab(&app).session.present().fingerprint(), expected.present().fingerprint(), "{key}");
+        assert_eq!(lab(&app).session.cluster().fingerprint(), expected.cluster().fingerprint(), "{key}");
         assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, format!("{key}-end"));
     }
 }
@@ -154,7 +154,7 @@ fn the_digits_of_new_run_mean_the_same_in_every_lab() {
 
 #[test]
 fn a_situation_opens_with_one_instruction() {
-    assert_eq!(words(&mut home_lab("raft", "N [Log repair]"), NARROW).matches("Press →").count(), 1);
+    assert_eq!(screen_prose(&mut home_lab("raft", "N [Log repair]"), NARROW).matches("Press →").count(), 1);
 }
 
 #[test]
@@ -166,8 +166,8 @@ fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
         while lab(&app).session.history().has_future() {
             let before = lab(&app).facts.clone();
             press(&mut app, "space");
-            let step = lab(&app).session.history().last().unwrap();
-            if let Event::Fire(node, timer, _) = step.event {
+            let step = lab(&app).session.history().last_step().unwrap();
+            if let Event::Timeout(node, timer, _) = step.event {
                 let due = before.node(node).unwrap().timers.iter().find(|(it, _)| it.name == timer.name);
                 assert_eq!(due.unwrap().1, step.time, "{protocol} {keys}: {}", step.event);
                 fired += 1;
@@ -196,7 +196,7 @@ fn a_bare_given_opens_the_form_only_for_logs_and_otherwise_shows_an_example_that
 
         let text = Language::En.catalog().get(&format!("given.empty-{protocol}")).to_string();
         let example = text.split('`').nth(3).unwrap();
-        assert!(words(&mut app, NARROW).contains(example), "{}", screen(&mut app, NARROW));
+        assert!(screen_prose(&mut app, NARROW).contains(example), "{}", screen(&mut app, NARROW));
         assert!(Session::from_script(&format!("cluster {protocol}\n{example}")).is_ok(), "{example}");
     }
 }

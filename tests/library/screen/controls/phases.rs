@@ -1,13 +1,13 @@
 //! Stepping by phase, in runs with random faults.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, five_node_lab, holds, home_lab, lab, screen};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::model::{Answer, Event};
+use synod::model::{Event, RequestStatus};
 use synod::session::Session;
 use synod::tui::app::screen_reader::screen_reader_lines;
 
@@ -31,27 +31,33 @@ fn check_phase(app: &mut App, context: &str) {
         return;
     }
     let steps = &lab(app).phases.played[&to].steps;
-    let arrived: Vec<_> = steps.iter().filter_map(|step| step.letter.clone()).collect();
+    let arrived: Vec<_> = steps.iter().filter_map(|step| step.message.clone()).collect();
     if let Some(first) = arrived.first() {
         // Its own replies arrive only if they are the last messages, and lead to nothing.
-        for step in
-            steps.iter().filter(|step| step.letter.as_ref().is_some_and(|it| it.step() >= steps[0].number))
+        for step in steps
+            .iter()
+            .filter(|step| step.message.as_ref().is_some_and(|it| it.sent_in_step() >= steps[0].number))
         {
-            let is_unchanged = step.change.as_ref().is_none_or(|(old, new)| {
-                old.status == new.status && old.log() == new.log() && old.committed() == new.committed()
+            let is_unchanged = step.before_and_after.as_ref().is_none_or(|(old, new)| {
+                old.status == new.status
+                    && old.log() == new.log()
+                    && old.commit_progress() == new.commit_progress()
             });
-            let is_idle = is_unchanged && step.sent.is_empty() && step.told.is_empty();
+            let is_idle = is_unchanged && step.sent.is_empty() && step.acknowledged.is_empty();
             assert!(
                 is_idle && lab(app).facts.messages.is_empty(),
                 "{context}: a phase delivered its own message"
             );
         }
-        let mut left =
-            lab(app).facts.messages.iter().filter(|it| !it.held && it.letter.step() < steps[0].number);
+        let mut left = lab(app)
+            .facts
+            .messages
+            .iter()
+            .filter(|it| !it.held && it.message.sent_in_step() < steps[0].number);
         let is_straggler = left.any(|it| {
             let same_round =
-                (it.letter.epoch(), it.letter.field("ballot")) == (first.epoch(), first.field("ballot"));
-            same_round && it.letter.kind() == first.kind()
+                (it.message.epoch(), it.message.field("ballot")) == (first.epoch(), first.field("ballot"));
+            same_round && it.message.kind() == first.kind()
         });
         assert!(
             !is_straggler || steps.iter().any(|step| !step.is_correct()),
@@ -76,7 +82,7 @@ fn a_phase_delivers_its_stragglers_but_not_its_replies_and_replays_the_same() {
         ["c enter", "space", "space*3", "d", "t", "1 k", "1 r", "2 k", "2 r", "3", "x enter", "3 c enter"];
     for entry in PROTOCOLS {
         for seed in 0..by_tier(1, 40) {
-            let (mut random, mut app) = (Numbers(seed), home_lab(entry.profile.name, ""));
+            let (mut random, mut app) = (Rng(seed), home_lab(entry.profile.name, ""));
             let mut context = format!("{} ", entry.profile.name);
             for _ in 0..by_tier(8, 40) {
                 let keys = KEYS.get(random.below(2 * KEYS.len())).copied().unwrap_or_default();
@@ -86,7 +92,7 @@ fn a_phase_delivers_its_stragglers_but_not_its_replies_and_replays_the_same() {
             }
             let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
             assert!(stop.is_none(), "{context:?}: {stop:?}");
-            assert_eq!(saved.present().fingerprint(), lab(&app).session.present().fingerprint());
+            assert_eq!(saved.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
         }
     }
 }
@@ -139,8 +145,8 @@ fn a_round_that_advances_is_never_called_stalled() {
 #[test]
 fn heartbeats_are_skipped_until_a_follower_times_out() {
     let app = home_lab("raft", "<elect-leader> k →");
-    let event = &lab(&app).session.history().last().unwrap().event;
-    assert!(matches!(event, Event::Fire(_, timer, _) if timer.name == "election"), "{event}");
+    let event = &lab(&app).session.history().last_step().unwrap().event;
+    assert!(matches!(event, Event::Timeout(_, timer, _) if timer.name == "election"), "{event}");
 }
 
 #[test]
@@ -217,8 +223,9 @@ fn raft_elects_a_leader_in_three_phases_and_answers_a_write_in_two() {
 fn a_write_is_answered_within_four_phases_whatever_is_in_flight() {
     for steps in sample(0..24, 6) {
         let mut app = home_lab("raft", &format!("<elect-leader> space*{steps} c enter"));
-        let is_waiting =
-            |app: &App| lab(app).facts.clients.newest().any(|(_, it)| matches!(it.answer, Answer::Nothing));
+        let is_waiting = |app: &App| {
+            lab(app).facts.clients.newest_first().any(|(_, it)| matches!(it.status, RequestStatus::Pending))
+        };
         let mut presses = 0;
         while is_waiting(&app) && presses <= 4 {
             press(&mut app, "→");
@@ -255,9 +262,10 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "→*12");
         let opens_itself = entry.profile.name == "raft";
-        let requests = |app: &App| lab(app).facts.clients.newest().count();
+        let requests = |app: &App| lab(app).facts.clients.newest_first().count();
         assert_eq!(requests(&app), usize::from(!opens_itself), "{}", entry.profile.name);
-        let beats = lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.beats);
+        let beats =
+            lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.is_heartbeat);
         assert_shows(&mut app, if beats { "Only heartbeats remain." } else { "Nothing more will happen" });
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");

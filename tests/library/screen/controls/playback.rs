@@ -3,14 +3,14 @@
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, home_lab, lab, pass_quarters, screen};
 use synod::catalog::PROTOCOLS;
-use synod::model::Answer;
+use synod::model::RequestStatus;
 
 #[test]
 fn plus_and_minus_change_the_speed_of_play() {
     let steps = |keys: &str| {
         let mut app = home_lab("raft", &format!("{keys} p"));
         for _ in 0..40 {
-            app.pass(std::time::Duration::from_millis(100));
+            app.tick(std::time::Duration::from_millis(100));
         }
         lab(&app).facts.step - 1
     };
@@ -21,7 +21,12 @@ fn plus_and_minus_change_the_speed_of_play() {
 }
 
 fn confirmed(app: &App) -> usize {
-    lab(app).facts.clients.newest().filter(|(_, request)| matches!(request.answer, Answer::Told(_))).count()
+    lab(app)
+        .facts
+        .clients
+        .newest_first()
+        .filter(|(_, request)| matches!(request.status, RequestStatus::Acknowledged(_)))
+        .count()
 }
 
 #[test]
@@ -29,7 +34,7 @@ fn writes_keep_arriving_while_the_run_plays() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "p");
         pass_quarters(&mut app, 130);
-        let takes_one = entry.profile.purpose.one;
+        let takes_one = entry.profile.liveness.is_single_decree;
         assert_eq!(lab(&app).clock.playing, !takes_one, "{}", entry.profile.name);
         assert!(
             if takes_one { confirmed(&app) == 1 } else { confirmed(&app) >= 3 },
@@ -50,19 +55,19 @@ fn the_logs_move_while_nodes_are_killed_restarted_and_cut_off() {
             pass_quarters(&mut app, 70);
             assert!(confirmed(&app) > before, "{protocol} after {keys:?}");
         }
-        assert!(lab(&app).facts.ledger.violations.is_empty());
+        assert!(lab(&app).facts.safety.violations.is_empty());
     }
 }
 
 #[test]
 fn automatic_writes_can_be_turned_off_and_never_enter_a_replay() {
     let mut app = home_lab("raft", "<elect-leader>");
-    app.act("writes");
+    app.perform("writes");
     press(&mut app, "p");
     pass_quarters(&mut app, 30);
     assert!(lab(&app).facts.clients.is_empty());
 
-    app.act("writes");
+    app.perform("writes");
     press(&mut app, "`:back 20` enter");
     assert!(!lab(&app).clock.playing, "going back pauses");
     press(&mut app, "p");

@@ -1,10 +1,10 @@
 //! The `enter` that follows `c` or `x` out of habit, when that key was refused.
 
-use crate::screen::course::lesson::learn;
+use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::moves;
 use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
-use crate::screen::harness::{home_lab, lab, render, shown};
+use crate::screen::harness::{home_lab, lab, narrow_screen, render};
 use crate::screen::words::next_key::from_home;
 use synod::i18n::Language;
 use synod::lesson::course;
@@ -18,11 +18,11 @@ const NO_SERVER: &str = "→*4 c enter k";
 #[test]
 fn one_enter_after_a_refused_request_keeps_the_reason_and_the_run() {
     let mut app = home_lab("raft", &format!("{NO_SERVER} c"));
-    let (step, refusal) = (lab(&app).facts.step, shown(&mut app));
+    let (step, refusal) = (lab(&app).facts.step, narrow_screen(&mut app));
     assert!(refusal.contains("no other node would take a request"), "{refusal}");
 
     press(&mut app, "enter");
-    assert_eq!(shown(&mut app), refusal);
+    assert_eq!(narrow_screen(&mut app), refusal);
     press(&mut app, "enter");
     assert_eq!(lab(&app).facts.step, step + 1);
 }
@@ -45,7 +45,7 @@ fn in_an_exercise_only_the_second_enter_after_a_refused_key_delivers() {
     let cards = course::route().filter(|card| ["paxos-adopt", "raft-split-vote"].contains(&&*card.id));
     let mut refusals = 0;
     for (card, task) in cards.flat_map(|card| exercises(card).into_iter().map(move |task| (card, task))) {
-        let after = |keys| learn(&card.id, task, keys, Language::En);
+        let after = |keys| lesson_after(&card.id, task, keys, Language::En);
         for mut state in ["c", "x"].map(after).into_iter().filter(|state| moves(state) == 0) {
             refusals += 1;
             let refusal = render(&mut state);

@@ -1,15 +1,15 @@
 //! Saving the lab's run, and opening it again.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::app::touch::{open, panel, tap, text};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, WIDE, home_lab, lab, new_state, pass_quarters, words};
+use crate::screen::harness::{App, WIDE, home_lab, lab, new_state, pass_quarters, screen_prose};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{address, update};
 use synod::tui::lab::keys::LabAction;
 
@@ -18,14 +18,14 @@ const ROOM_FOR_PATHS: (u16, u16) = (300, 24);
 
 /// The words on the screen. Whether a path is quoted for the shell depends on the name of the temporary folder.
 fn without_quotes(app: &mut App) -> String {
-    words(app, ROOM_FOR_PATHS).replace(['"', '\''], "")
+    screen_prose(app, ROOM_FOR_PATHS).replace(['"', '\''], "")
 }
 
 /// Saves the run, opens the file, and compares the two.
 fn assert_replays(app: &mut App, typed: &str) {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("run.synod").display().to_string();
-    update::perform(app, UiCommand::Action(Action::RunText(format!("save! {file}"))));
+    update::perform(app, UiCommand::LabCommand(LabCommand::RunText(format!("save! {file}"))));
     assert!(without_quotes(app).contains(&format!("in the shell with `synod lab {file}`")), "{typed}");
     app.size = WIDE;
 
@@ -33,7 +33,7 @@ fn assert_replays(app: &mut App, typed: &str) {
     let (opened, stop) = Session::from_script(&script).unwrap();
     assert!(stop.is_none(), "{typed:?}: {}\n{script}", stop.unwrap());
     let session = &lab(app).session;
-    assert_eq!(opened.present().fingerprint(), session.present().fingerprint(), "{typed:?}\n{script}");
+    assert_eq!(opened.cluster().fingerprint(), session.cluster().fingerprint(), "{typed:?}\n{script}");
     assert_eq!(opened.history().cursor(), session.history().cursor(), "{typed:?}\n{script}");
     assert_eq!(opened.history().branch().name, session.history().branch().name, "{typed:?}\n{script}");
     assert_eq!(opened.script(), script, "{typed:?}");
@@ -90,7 +90,7 @@ fn every_run_that_is_saved_after_random_keys_replays() {
     ];
 
     let mut app = home_lab("raft", "x [in the minority]");
-    app.act("add");
+    app.perform("add");
     assert_replays(&mut app, "a partition, and then a new node");
 
     for keys in [
@@ -100,7 +100,7 @@ fn every_run_that_is_saved_after_random_keys_replays() {
         assert_replays(&mut home_lab("raft", keys), keys);
     }
 
-    let mut random = Numbers(11);
+    let mut random = Rng(11);
     // Every other run is Raft, which has the most actions.
     let protocols = PROTOCOLS.iter().flat_map(|entry| [entry.profile.name, "raft"]);
     for protocol in protocols.cycle().take(by_tier(12, 600)) {
@@ -136,7 +136,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
         home_lab("raft", "<elect-leader> k ← c enter N [number of nodes] [3 nodes] → `:switch run-1` enter");
     press(&mut app, &format!("`:save {file}` enter"));
     let saved = lab(&app).session.script();
-    let state = |app: &App| lab(app).session.present().fingerprint();
+    let state = |app: &App| lab(app).session.cluster().fingerprint();
 
     let mut blank = home_lab("paxos", &format!("`:load {file}` enter"));
     assert_eq!(lab(&blank).session.script(), saved);
@@ -147,7 +147,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
     let left = state(&busy);
     press(&mut busy, &format!("`:open {file}` enter"));
     assert_eq!(state(&busy), state(&app));
-    assert!(words(&mut busy, ROOM_FOR_PATHS).contains("`:switch run-1` returns"));
+    assert!(screen_prose(&mut busy, ROOM_FOR_PATHS).contains("`:switch run-1` returns"));
     assert_replays(&mut busy, "open");
     press(&mut busy, "`:switch run-1` enter");
     assert_eq!(state(&busy), left);

@@ -1,7 +1,7 @@
 //! The Paxos lab with separate proposers and acceptors.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{assert_shows, holds, home_lab, lab, shown};
+use crate::screen::harness::{assert_shows, holds, home_lab, lab, narrow_screen};
 
 #[test]
 fn a_request_goes_to_a_free_proposer_which_adopts_the_chosen_value() {
@@ -35,7 +35,7 @@ fn a_ballot_inside_a_value_points_to_the_command() {
 
 #[test]
 fn the_inspector_shows_only_the_variables_of_a_role() {
-    let [acceptor, proposer] = ["i 1", "i 5"].map(|keys| shown(&mut home_lab("paxos", keys)));
+    let [acceptor, proposer] = ["i 1", "i 5"].map(|keys| narrow_screen(&mut home_lab("paxos", keys)));
     assert!(acceptor.contains("accepted ballot") && !acceptor.contains("acceptances"), "{acceptor}");
     assert!(proposer.contains("last round used") && !proposer.contains("accepted ballot"), "{proposer}");
 }

@@ -11,8 +11,9 @@ fn fresh() -> App {
 #[test]
 fn messages_on_a_slow_link_take_longer_until_the_link_is_reset() {
     let mut app = fresh();
-    let travels =
-        |app: &App| lab(app).facts.messages.iter().map(|flight| flight.due - flight.sent).collect::<Vec<_>>();
+    let travels = |app: &App| {
+        lab(app).facts.messages.iter().map(|flight| flight.due - flight.sent_at).collect::<Vec<_>>()
+    };
     press(&mut app, "x h esc 1 t");
     assert!(matches!(travels(&app)[..], [400, 5..=15]), "{:?}", travels(&app));
     assert!(lab(&app).session.script().ends_with("slow n1>n2 400ms\nfire n1 election\n"));

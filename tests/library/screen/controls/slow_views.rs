@@ -1,22 +1,22 @@
 //! Views that take long keep the lab responsive: a search can be stopped, and nothing is worked out twice.
 
-use crate::common::random::Numbers;
-use crate::common::sessions::played;
+use crate::common::random::Rng;
+use crate::common::sessions::session_from_script;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, assert_shows, lab, session};
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::tui::lab::Notice;
 
 fn printed(session: &Session, view: &str) -> String {
-    session.show(Some(&Placed { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
+    session.show(Some(&LocatedText { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
 }
 
 fn finish_search(app: &mut App) {
     while app.wake_in().is_some() {
-        app.pass(Duration::from_millis(20));
+        app.tick(Duration::from_millis(20));
     }
 }
 
@@ -58,14 +58,14 @@ fn the_past_leaders_do_not_depend_on_where_they_were_shown_before() {
         "given n1 1 leader; n2 1",
         "switch run-1",
     ];
-    let mut random = Numbers(1);
-    let mut run = played("cluster raft nodes=3\ntimeout n1\nsettle\ntimeout n2\nsettle");
+    let mut random = Rng(1);
+    let mut run = session_from_script("cluster raft nodes=3\ntimeout n1\nsettle\ntimeout n2\nsettle");
     let mut with_endings = 0;
     for _ in 0..120 {
         // A command that is impossible at this moment is refused.
         let _ = run.read(random.one_of(&commands), &mut |_| {});
         let text = printed(&run, "leaders");
-        assert_eq!(text, printed(&played(&run.script()), "leaders"), "{}", run.script());
+        assert_eq!(text, printed(&session_from_script(&run.script()), "leaders"), "{}", run.script());
         with_endings += usize::from(text.contains(" until "));
     }
     assert!(with_endings > 10, "{with_endings}");

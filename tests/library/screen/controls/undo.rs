@@ -1,10 +1,12 @@
 //! `u`, and the future that is kept after going back.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::app::touch::{open, panel, tap, text};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, five_node_lab, home_lab, lab, new_state, screen, shown};
+use crate::screen::harness::{
+    App, NARROW, WIDE, five_node_lab, home_lab, lab, narrow_screen, new_state, screen,
+};
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -49,12 +51,12 @@ const ACTIONS: [&str; 29] = [
 
 /// Everything that determines how a session's run goes on.
 fn state(session: &Session) -> String {
-    let cluster = session.present();
+    let cluster = session.cluster();
     format!(
         "{} {:?} {:?} {}",
-        session.setup().line(),
-        session.path_lines(),
-        cluster.next(),
+        session.setup().cluster_command(),
+        session.path_commands(),
+        cluster.next_event(),
         cluster.fingerprint()
     )
 }
@@ -70,7 +72,7 @@ fn assert_returned(app: &App, (expected_state, branch): &(String, String), conte
     let history = lab(app).session.history();
     let earlier = history.branches().iter().position(|known| known.name == *branch).unwrap();
     let has_replaced_it = history.branch_index() > earlier
-        && history.depth(history.fork(earlier, history.branch_index())) >= lab(app).facts.step;
+        && history.depth(history.fork_point(earlier, history.branch_index())) >= lab(app).facts.step;
     assert!(history.branch_index() == earlier || has_replaced_it, "{context:?}");
 }
 
@@ -78,10 +80,10 @@ fn assert_returned(app: &App, (expected_state, branch): &(String, String), conte
 fn act(app: &mut App, keys: &str) {
     press(app, keys);
     while lab(app).is_running() {
-        app.pass(Duration::from_millis(1));
+        app.tick(Duration::from_millis(1));
     }
     if lab(app).clock.playing {
-        app.pass(Duration::from_secs(2));
+        app.tick(Duration::from_secs(2));
     }
     while app.screens.overlay().is_some() || lab(app).is_anything_open() {
         press(app, "esc");
@@ -98,7 +100,7 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
             let mut app = App(State { size: (40, 12), ..new_state(Language::En, settings()) });
             synod::tui::lab::update::open(&mut app, entry);
 
-            let mut random = Numbers(seed * 6 + index);
+            let mut random = Rng(seed * 6 + index);
             let mut context = format!("{} →", entry.profile.name);
             let mut earlier = vec![place(&app)];
             press(&mut app, "→");
@@ -162,7 +164,7 @@ fn every_kind_of_key_is_undone_with_its_headline() {
 
     press(&mut app, "u*5");
     assert_eq!(lab(&app).facts.step, 0);
-    assert!(shown(&mut app).contains("There is nothing to undo."));
+    assert!(narrow_screen(&mut app).contains("There is nothing to undo."));
 }
 
 #[test]
@@ -203,9 +205,12 @@ fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
         press(&mut app, "← k");
         let new_future = place(&app);
 
-        assert!(shown(&mut app).contains("are kept; press B to see them") && !lab(&app).panes.has_timeline());
+        assert!(
+            narrow_screen(&mut app).contains("are kept; press B to see them")
+                && !lab(&app).panes.has_timeline()
+        );
         app.language = Language::Zh;
-        assert!(shown(&mut app).contains("仍然保留，按 B 查看"));
+        assert!(narrow_screen(&mut app).contains("仍然保留，按 B 查看"));
 
         press(&mut app, "B");
         assert_eq!(place(&app), old_future);
@@ -235,7 +240,7 @@ fn the_notice_says_what_was_undone() {
         ("N [Start over]", "back in the earlier run"),
         ("←", "back at step 1"),
     ] {
-        let text = shown(&mut home_lab("raft", &format!("→ {keys} u")));
+        let text = narrow_screen(&mut home_lab("raft", &format!("→ {keys} u")));
         assert!(text.contains(said), "{keys:?}: {text}");
     }
 }
@@ -266,7 +271,7 @@ fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
-    let mut random = Numbers(5);
+    let mut random = Rng(5);
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
         let mut app = home_lab(entry.profile.name, "");
         for _ in 0..by_tier(15, 60) {

@@ -2,7 +2,7 @@
 
 use crate::common::tier::{in_parallel, sample};
 use crate::screen::app::touch::{picture, tap};
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
@@ -58,14 +58,14 @@ fn a_click_or_a_tap_selects_an_arrow_and_a_second_one_delivers_it() {
 fn a_message_that_cannot_arrive_can_be_selected_and_dropped_but_not_delivered() {
     let mut state = campaign();
     screen(&mut state, NORMAL);
-    let blocked = page(&state).diagram.notes.iter().find(|message| !message.arrives).unwrap().id;
+    let blocked = page(&state).diagram.messages.iter().find(|message| !message.arrives).unwrap().id;
     click(&mut state, blocked);
     assert_eq!(selected(&state), blocked);
 
     click(&mut state, blocked);
     assert!(screen(&mut state, NORMAL).concat().contains("That message cannot arrive now."));
     press(&mut state, "d");
-    assert!(page(&state).diagram.notes.iter().all(|message| message.id != blocked));
+    assert!(page(&state).diagram.messages.iter().all(|message| message.id != blocked));
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn the_selected_message_is_named_at_every_size() {
 
 /// Selects each message in turn. It must have an arrow, and no line in the text.
 fn assert_each_has_an_arrow(state: &mut State) {
-    for _ in 0..page(state).diagram.notes.len() {
+    for _ in 0..page(state).diagram.messages.len() {
         press(state, "↓");
         let seen = screen(state, state.size).join("\n");
         let in_words = page(state).selected_message().unwrap().description(state.catalog());
@@ -138,8 +138,8 @@ fn assert_each_has_an_arrow(state: &mut State) {
 fn each_message_on_the_way_to_a_solution_is_named_and_selected_on_its_arrow() {
     in_parallel(sample(course::route(), 7), |card| {
         for (index, size) in exercises(card).into_iter().flat_map(|index| [(index, NORMAL), (index, RING)]) {
-            let mut state = State { size, ..learn(&card.id, index, "", Language::En) };
-            for command in card.lesson().tasks[index].lines() {
+            let mut state = State { size, ..lesson_after(&card.id, index, "", Language::En) };
+            for command in card.lesson().tasks[index].commands() {
                 if page(&state).is_reached() {
                     break;
                 }
@@ -149,7 +149,7 @@ fn each_message_on_the_way_to_a_solution_is_named_and_selected_on_its_arrow() {
                 }
 
                 let lesson = state.screens.lesson_mut().unwrap();
-                lesson.runner.act(&command.line.to_string(), &mut |_| {}).unwrap();
+                lesson.runner.act(&command.command.to_string(), &mut |_| {}).unwrap();
                 refresh(lesson);
             }
         }

@@ -2,14 +2,14 @@
 
 use crate::common::tier::{in_parallel, sample};
 use crate::screen::app::touch::{panel, tap, text};
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
 use synod::lesson::library::LessonCard;
 use synod::lesson::markup::plain;
-use synod::lesson::sheet::{Compactness, Tone, lay_out};
+use synod::lesson::sheet::{Compactness, TextRole, lay_out};
 use synod::lesson::{Page, library};
 use synod::tui::app::State;
 use synod::tui::lesson::update::refresh;
@@ -27,15 +27,18 @@ fn assert_explained(state: &mut State) {
     screen(state, NORMAL);
     let mut items = page(state).items(state.catalog());
     let own_items = page(state).runner.items();
-    assert!(items.iter().any(|item| item.tone == Tone::Tell && !own_items.contains(item)), "{items:?}");
+    assert!(
+        items.iter().any(|item| item.role == TextRole::Explanation && !own_items.contains(item)),
+        "{items:?}"
+    );
 
-    items.retain(|item| item.tone != Tone::Was);
+    items.retain(|item| item.role != TextRole::Earlier);
     // Conditions give way to the instructions if there is no room for both.
-    let area = page(state).cached_layout.as_ref().unwrap().layout.words;
-    if lay_out(&page(state).items(state.catalog()), area.columns.into(), Compactness::None, 0).len()
+    let area = page(state).cached_layout.as_ref().unwrap().layout.text;
+    if lay_out(&page(state).items(state.catalog()), area.columns.into(), Compactness::NoEmptyRows, 0).len()
         > area.rows.into()
     {
-        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
+        items.retain(|item| !matches!(item.role, TextRole::Condition(_)));
     }
     let texts: Vec<String> = items.iter().flat_map(|item| plain(&item.blocks)).collect();
     assert_shows(state, &texts);
@@ -43,10 +46,10 @@ fn assert_explained(state: &mut State) {
 
 fn solve_and_rewind(state: &mut State) {
     let runner = &page(state).runner;
-    let solution: Vec<String> = runner.task().lines().map(|command| command.line.to_string()).collect();
+    let solution: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
     let mut hints = runner.every_hint();
     let start = page(state).diagram.clone();
-    let count_and_par = Vec::from_iter(runner.counted().map(|text| state.catalog().format(&text)));
+    let count_and_par = Vec::from_iter(runner.event_score().map(|text| state.catalog().format(&text)));
     screen(state, NORMAL);
     while state.hit_map.text_rows.1 > 0 {
         press(state, "space");
@@ -80,7 +83,7 @@ fn play_exercises(card: &LessonCard) {
     for (index, task) in lesson.tasks.iter().enumerate() {
         if task.kind == TaskKind::Act && !lesson.is_mission(index) {
             for language in [Language::En, Language::Zh] {
-                solve_and_rewind(&mut learn(&card.id, index, "", language));
+                solve_and_rewind(&mut lesson_after(&card.id, index, "", language));
             }
         }
     }
@@ -97,7 +100,7 @@ fn a_move_is_explained_in_the_words_of_the_lab() {
     let mut state = open("kill-a-leader", "successor");
     after(&mut state, "3 k 5 t space");
     let items = page(&state).items(state.catalog());
-    let explanation = items.iter().rfind(|item| item.tone == Tone::Tell).unwrap();
+    let explanation = items.iter().rfind(|item| item.role == TextRole::Explanation).unwrap();
 
     press(&mut state, "tab");
     assert_shows(&mut state, &plain(&explanation.blocks));
@@ -116,7 +119,7 @@ fn golf_shows_par_first_and_a_tap_starts_another_attempt() {
 
 #[test]
 fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
-    let mut state = learn("one-server", usize::MAX, "", Language::En);
+    let mut state = lesson_after("one-server", usize::MAX, "", Language::En);
     while !page(&state).is_last() {
         assert_ne!(page(&state).page(), Page::Exam);
         press(&mut state, "pgdn");

@@ -3,7 +3,7 @@
 //! A [`Player`] checks each key and each screen against the [rules](rule::Rule). This file chooses the keys.
 //! `SYNOD_MONKEY_SEED` and `SYNOD_LESSON_RUNS` choose other runs, and `SYNOD_LESSON` the lessons whose id contains its text.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::{Seed, Tally};
 use crate::common::tier::{by_tier, in_parallel};
 use crate::screen::course::missions::solutions;
@@ -51,7 +51,7 @@ fn parts_of(id: &str) -> Vec<Part> {
     turns.chain([Part::Pages]).collect()
 }
 
-fn read_pages(player: &mut Player, random: &mut Numbers) {
+fn read_pages(player: &mut Player, random: &mut Rng) {
     let warnings = check::warnings(player.page().runner.lesson());
     player.require(Rule::Question, warnings.is_empty(), &format!("{warnings:?}"));
 
@@ -72,9 +72,9 @@ fn read_pages(player: &mut Player, random: &mut Numbers) {
     panic!("the lesson does not end:\n{}", player.screen);
 }
 
-fn stray_move(player: &mut Player, random: &mut Numbers) {
+fn stray_move(player: &mut Player, random: &mut Rng) {
     let node = random.one_of(&player.page().diagram.cards).id.number();
-    let arrows = random.below(player.page().diagram.notes.len().clamp(1, 4));
+    let arrows = random.below(player.page().diagram.messages.len().clamp(1, 4));
     let needed: Vec<&str> = player.page().needed_keys().collect();
 
     match random.below(12) {
@@ -88,7 +88,7 @@ fn stray_move(player: &mut Player, random: &mut Numbers) {
     }
 }
 
-fn play_exercise(player: &mut Player, random: &mut Numbers) {
+fn play_exercise(player: &mut Player, random: &mut Rng) {
     for _ in 0..STRAY_MOVES {
         if !player.page().is_reached() && !player.is_lost() {
             stray_move(player, random);
@@ -98,7 +98,7 @@ fn play_exercise(player: &mut Player, random: &mut Numbers) {
 }
 
 /// Plays one of the known solutions, with stray keys in between.
-fn play_mission(player: &mut Player, random: &mut Numbers) {
+fn play_mission(player: &mut Player, random: &mut Rng) {
     let solution = random.one_of(&solutions(player.page().runner.task().id.get_ref()));
     player.press("space");
 
@@ -129,7 +129,7 @@ fn play_mission(player: &mut Player, random: &mut Numbers) {
 
 fn play(id: &str, part: Part, seed: u64) -> Outcome {
     let language = if seed.is_multiple_of(2) { Language::En } else { Language::Zh };
-    let (task, play): (usize, fn(&mut Player, &mut Numbers)) = match part {
+    let (task, play): (usize, fn(&mut Player, &mut Rng)) = match part {
         Part::Pages => (0, read_pages),
         Part::Exercise(task) => (task, play_exercise),
         Part::Mission(task) => (task, play_mission),
@@ -137,7 +137,7 @@ fn play(id: &str, part: Part, seed: u64) -> Outcome {
 
     // Each part has its own numbers, so that it can be repeated alone.
     let mix = |hash: u64, byte: u8| hash.wrapping_mul(31).wrapping_add(byte.into());
-    let mut random = Numbers(id.bytes().chain([task as u8]).fold(seed, mix));
+    let mut random = Rng(id.bytes().chain([task as u8]).fold(seed, mix));
     let mut player = Player::open(id, task, language);
     play(&mut player, &mut random);
 

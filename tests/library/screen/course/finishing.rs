@@ -24,13 +24,14 @@ fn guesses(card: &LessonCard) -> Vec<String> {
 fn play(runner: &mut Runner, guesses: &[String]) {
     while runner.position().page != Page::End {
         let task = runner.task();
-        if runner.position().page == Page::Turn {
-            let solution: Vec<String> = task.lines().map(|command| command.line.to_string()).collect();
+        if runner.position().page == Page::Exercise {
+            let solution: Vec<String> = task.commands().map(|command| command.command.to_string()).collect();
             for line in solution {
                 runner.act(&line, &mut |_| {}).unwrap();
             }
         } else if !runner.options().is_empty() {
-            let right = runner.playthrough().scenes[runner.position().task].correct_option(task).unwrap();
+            let right =
+                runner.playthrough().played_tasks[runner.position().task].correct_option(task).unwrap();
             let is_guess = guesses.contains(task.id.get_ref());
             runner.choose((right + usize::from(is_guess)) % task.options.len());
         }
@@ -134,7 +135,7 @@ fn take_course(language: Language) {
     press(&mut state, "enter");
     assert_reads(&mut state, &[completion]);
 
-    let stored = state.store.as_ref().unwrap().progress().wrong();
+    let stored = state.store.as_ref().unwrap().progress().missed_questions();
     assert_eq!(stored.len(), course::route().flat_map(guesses).count(), "wrong guesses are still stored");
 }
 

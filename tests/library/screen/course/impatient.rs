@@ -1,7 +1,7 @@
 //! Every exercise and mission of the course, played by a learner who holds one key or presses only what the screen names.
 
 use crate::common::tier::in_parallel;
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::course::missions::solutions;
 use crate::screen::driver::{Input, key, parse, press, send};
@@ -30,7 +30,7 @@ fn tasks() -> Vec<(&'static LessonCard, usize)> {
 }
 
 fn is_all_ticked(state: &State) -> bool {
-    page(state).runner.aims().iter().all(|(_, is_met)| *is_met)
+    page(state).runner.conditions().iter().all(|(_, is_met)| *is_met)
 }
 
 /// Presses keys, and returns whether the screen then reports a loss. All goals must be ticked exactly after a win.
@@ -47,7 +47,7 @@ fn loses(state: &mut State, keys: &str) -> bool {
 
 /// Holds a key until the task is won, or for long enough. It does not wait for the search that finds a loss.
 fn hold(key: &str, card: &LessonCard, index: usize) -> State {
-    let mut state = learn(&card.id, index, "", Language::En);
+    let mut state = lesson_after(&card.id, index, "", Language::En);
     for _ in 0..PRESSES {
         press(&mut state, key);
         assert_eq!(is_all_ticked(&state), page(&state).is_reached(), "{} {index}: {key}", card.id);
@@ -95,7 +95,7 @@ impl Learner {
         } else {
             let blocks = page(&self.state).runner.items().into_iter().flat_map(|item| item.blocks);
             let spans = blocks.flat_map(|block| block.spans);
-            names.extend(spans.filter(|span| span.style.key).map(|span| span.words));
+            names.extend(spans.filter(|span| span.style.key).map(|span| span.text));
         }
 
         self.known_keys.extend(names.iter().filter_map(|name| key(name)).map(Input::Key));
@@ -129,7 +129,7 @@ impl Learner {
             Event::Drop(_) => {}
             Event::Crash(node) => self.press(&format!("{} k", node.number())),
             Event::Restart(node) => self.press(&format!("{} r", node.number())),
-            Event::Fire(node, ..) => self.press(&format!("{} t", node.number())),
+            Event::Timeout(node, ..) => self.press(&format!("{} t", node.number())),
             Event::Request(node, _) => self.press(&format!("{} c", node.number())),
             Event::Partition(groups) => {
                 let isolated = groups.0.iter().find(|group| group.len() == 1).unwrap();
@@ -141,7 +141,7 @@ impl Learner {
 
     fn solve_exercise(&mut self, index: usize) {
         let playthrough = page(&self.state).runner.playthrough();
-        let (played, history) = (&playthrough.scenes[index], playthrough.run.history());
+        let (played, history) = (&playthrough.played_tasks[index], playthrough.run.history());
         let path = history.path(played.end().moment).split_off(history.path(played.begin.moment).len());
         let events: Vec<Event> = path.iter().map(|id| history.moment(*id).unwrap().event.clone()).collect();
 
@@ -159,7 +159,8 @@ fn no_solution_needs_a_key_that_only_a_hint_names() {
     in_parallel(tasks(), |(card, index)| {
         let lesson = card.lesson();
         for language in Language::all() {
-            let mut learner = Learner { state: learn(&card.id, index, "", language), known_keys: Vec::new() };
+            let mut learner =
+                Learner { state: lesson_after(&card.id, index, "", language), known_keys: Vec::new() };
             if lesson.is_mission(index) {
                 // The first page is skipped unread.
                 press(&mut learner.state, "space");
@@ -176,7 +177,7 @@ fn no_solution_needs_a_key_that_only_a_hint_names() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn one_habitual_space_loses_no_exercise_of_the_first_part() {
     for (card, index) in tasks().into_iter().filter(|(card, _)| card.chapter == "agree") {
-        assert!(!loses(&mut learn(&card.id, index, "", Language::En), "space"), "{} {index}", card.id);
+        assert!(!loses(&mut lesson_after(&card.id, index, "", Language::En), "space"), "{} {index}", card.id);
     }
 }
 
@@ -210,7 +211,7 @@ fn whoever_achieves_the_title_wins_in_any_order() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_task_or_goal_reads_as_a_list_of_steps() {
     for (card, index) in tasks() {
-        let state = learn(&card.id, index, "", Language::En);
+        let state = lesson_after(&card.id, index, "", Language::En);
         let items = page(&state).runner.items();
         let text = items.iter().flat_map(|item| plain(&item.blocks)).collect::<Vec<_>>().join(" ");
         for words in ["Press ", "Select ", "Then ", "nly then", "until "] {

@@ -1,13 +1,13 @@
 //! The generated texts of a lesson's page use no term that the course has yet to introduce.
 
-use crate::screen::course::lesson::{learn, screen};
+use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::lesson::{course, lesson};
 
 /// All screens of an exercise on the way through these keys, and whether they have solved it.
 fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) {
-    let mut state = learn(id, lesson(id).unwrap().task(task).unwrap(), "", language);
+    let mut state = lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", language);
     let mut rows = Vec::new();
     for key in std::iter::once("").chain(keys.split(' ')) {
         press(&mut state, key);
@@ -72,11 +72,11 @@ fn a_move_is_explained_without_a_field_or_an_option_that_no_page_has_named() {
 fn no_picture_of_the_course_has_a_name_before_a_text_explains_it() {
     let mut unknown = vec!["Ack", "commitIndex", "refusals=", "Monotonic", "LogCabin"];
     for card in course::route() {
-        let mut state = learn(&card.id, 0, "", Language::En);
+        let mut state = lesson_after(&card.id, 0, "", Language::En);
         while let Some(page) = state.screens.lesson().filter(|page| !page.is_last()) {
             let blocks = page.runner.text().into_iter().flat_map(|paragraph| paragraph.blocks);
             for span in blocks.flat_map(|block| block.spans).filter(|span| span.style.strong) {
-                unknown.retain(|term| *term != span.words);
+                unknown.retain(|term| *term != span.text);
             }
 
             let seen = screen(&mut state, (120, 36)).join("\n");

@@ -1,7 +1,7 @@
 //! In a learner's turn the title row says so, and the footer has the keys that are needed.
 
 use crate::common::tier::sample;
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
@@ -36,8 +36,9 @@ fn the_footer_has_every_key_that_the_task_needs() {
             if lesson.is_mission(place) {
                 continue;
             }
-            let mut state = learn(&card.id, place, "", Language::En);
-            for line in task.beats.iter().flat_map(|beat| &beat.lines).map(|line| line.line.to_string()) {
+            let mut state = lesson_after(&card.id, place, "", Language::En);
+            for line in task.beats.iter().flat_map(|beat| &beat.commands).map(|line| line.command.to_string())
+            {
                 let mut words = line.split(' ');
                 let verb = words.next().unwrap();
                 let story = state.screens.lesson().unwrap();
@@ -48,7 +49,7 @@ fn the_footer_has_every_key_that_the_task_needs() {
                 let mut keys = vec!["?"];
                 keys.extend(if story.has_acted() { Some("u") } else { (place > 0).then_some("←") });
                 if let Some(key) =
-                    lesson_actions().find(|deed| deed.verb == verb).and_then(|deed| deed.label())
+                    lesson_actions().find(|action| action.verb == verb).and_then(|action| action.label())
                 {
                     let other = words.next().filter(|other| other.len() == 2 && **other != node);
                     if let Some(other) = other {
@@ -72,7 +73,7 @@ fn the_footer_has_every_key_that_the_task_needs() {
 
 /// Requires "Your turn" only in an open exercise, and `pgdn` only on the page of a mission.
 fn assert_marks_turn(id: &str, task: usize) {
-    let mut state = learn(id, task, "", Language::En);
+    let mut state = lesson_after(id, task, "", Language::En);
     let page = state.screens.lesson().unwrap();
     let (is_exercise, is_mission) = (page.awaits_action(), page.awaits_mission());
 

@@ -1,7 +1,7 @@
 //! Lessons show the lab's round tracker and node table, one part at a time, and give no answer away.
 
 use crate::common::tier::sample;
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use std::time::Duration;
 use synod::i18n::Language;
@@ -16,7 +16,7 @@ const WIDE: (u16, u16) = (120, 36);
 const PHONE: (u16, u16) = (43, 38);
 
 fn open(id: &str, task: &str, keys: &str) -> State {
-    learn(id, lesson(id).unwrap().task(task).unwrap(), keys, Language::En)
+    lesson_after(id, lesson(id).unwrap().task(task).unwrap(), keys, Language::En)
 }
 
 fn text(id: &str, task: &str, keys: &str, size: (u16, u16)) -> String {
@@ -30,7 +30,7 @@ fn columns_of(seen: &str, wanted: &str) -> Vec<usize> {
 
 #[test]
 fn the_first_lesson_has_no_tracker_and_no_table() {
-    let seen = screen(&mut learn("one-server", 1, "", Language::En), WIDE).join("\n");
+    let seen = screen(&mut lesson_after("one-server", 1, "", Language::En), WIDE).join("\n");
     assert!(!seen.contains('▸') && !seen.contains("Nodes"), "{seen}");
 }
 
@@ -74,7 +74,7 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
     for id in ["paxos-four-messages", "paxos-adopt", "paxos-duel"] {
         let mut areas = Vec::new();
         for task in 0..lesson(id).unwrap().tasks.len() {
-            let mut state = learn(id, task, "", Language::En);
+            let mut state = lesson_after(id, task, "", Language::En);
             screen(&mut state, (100, 30));
             let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.area;
             areas.push((area.column, area.row, area.columns));
@@ -87,7 +87,8 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
 fn a_legend_without_room_is_not_drawn_over_the_table() {
     // The Chinese model answer leaves just enough rows for the table.
     let last = lesson("paxos-adopt").unwrap().task("rule").unwrap();
-    let seen = screen(&mut learn("paxos-adopt", last, "space e space", Language::Zh), NORMAL).join("\n");
+    let seen =
+        screen(&mut lesson_after("paxos-adopt", last, "space e space", Language::Zh), NORMAL).join("\n");
     let headings = seen.lines().find(|row| row.contains("1.n4")).unwrap();
     assert!(!headings.contains(['<', '=']), "{seen}");
 }
@@ -163,7 +164,7 @@ fn a_phone_stacks_two_runs_and_keeps_their_balances() {
     // The run with the bug gets the correct one as its twin.
     let file = include_str!("../../../../lessons/raft/raft-figure-8.toml")
         .replace("id = \"two-banks\"", "id = \"two-banks\"\ntwin = []\nsides.en = [\"bug\", \"Raft\"]");
-    let lesson = synod::lesson::Lesson::read(file.as_bytes()).unwrap();
+    let lesson = synod::lesson::Lesson::parse(file.as_bytes()).unwrap();
     let task = lesson.task("two-banks");
     let mut state = State { reduced_motion: true, ..crate::screen::course::lesson::home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson.into(), task).unwrap();
@@ -178,7 +179,7 @@ fn a_phone_stacks_two_runs_and_keeps_their_balances() {
 fn an_open_question_shows_no_count_and_no_verdict() {
     let ids = sample(library().iter().map(|card| card.id.to_string()), 16).chain(["paxos-learn".into()]);
     for id in ids {
-        let mut state = learn(&id, 0, "", Language::En);
+        let mut state = lesson_after(&id, 0, "", Language::En);
         let (page, lesson) = (state.screens.lesson_mut().unwrap(), lesson(&id).unwrap());
         for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Predict) {
             page.runner.go_to(index);
@@ -186,7 +187,7 @@ fn an_open_question_shows_no_count_and_no_verdict() {
             for overview in [&page.overview, &page.twin_overview] {
                 for round in &overview.rounds {
                     assert!(
-                        round.count.is_none() && !matches!(round.state, RoundState::Stuck(_)),
+                        round.quorum_progress.is_none() && !matches!(round.state, RoundState::Stuck(_)),
                         "{id} {index}"
                     );
                 }
@@ -214,9 +215,9 @@ fn the_table_agrees_with_the_map_in_every_frame() {
     let page = state.screens.lesson_mut().unwrap();
     enter_page(page, false);
     let mut totals = Vec::new();
-    for time in (0..page.playback.as_ref().unwrap().animation.ends()).step_by(50) {
+    for time in (0..page.playback.as_ref().unwrap().animation.duration_ms()).step_by(50) {
         page.playback.as_mut().unwrap().time = Duration::from_millis(time);
-        let cards = &page.playback.as_ref().unwrap().frame().picture.cards;
+        let cards = &page.playback.as_ref().unwrap().frame().diagram.cards;
         let entries: usize = cards.iter().map(|card| card.row.len()).sum();
         let tiles =
             page.shown_overview().table.grid.columns.iter().flat_map(|column| &column.tiles).flatten();

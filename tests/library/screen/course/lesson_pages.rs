@@ -1,9 +1,9 @@
 //! The text of a lesson keeps its place and continues on further pages, and a story puts clients into the picture.
 
-use crate::screen::course::lesson::{NORMAL, home, learn, screen};
+use crate::screen::course::lesson::{NORMAL, home, lesson_after, screen};
 use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press;
-use crate::screen::harness::{look_at, render};
+use crate::screen::harness::{assert_text_snapshot, render};
 use ratatui::style::Modifier;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,7 +41,7 @@ id = "count"
 "#;
 
 pub fn open_source(source: &str) -> State {
-    let lesson = Arc::new(Lesson::read(source.as_bytes()).unwrap());
+    let lesson = Arc::new(Lesson::parse(source.as_bytes()).unwrap());
     let mut state = State { reduced_motion: true, size: NORMAL, ..home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson, Some(0)).unwrap();
     render(&mut state);
@@ -62,8 +62,8 @@ fn long_text() -> String {
 #[test]
 fn the_first_lesson_shows_clients_balances_and_the_order_of_commands() {
     for language in Language::all() {
-        let seen = after(&mut learn("one-server", 2, "3 space", language), "space");
-        look_at(&format!("story-bank-80x24-{}", language.code()), &seen);
+        let seen = after(&mut lesson_after("one-server", 2, "3 space", language), "space");
+        assert_text_snapshot(&format!("story-bank-80x24-{}", language.code()), &seen);
     }
 }
 
@@ -80,7 +80,7 @@ fn any_lesson_can_tell_a_story() {
 fn mistakes_in_a_story_are_reported() {
     for (right, wrong, error) in [("{} hats", "hats", "must contain"), ("client.en", "clint.en", "clint")] {
         let source = format!("{SHOP}text.en = 'Look.'").replace(right, wrong);
-        let faults = Lesson::read(source.as_bytes()).unwrap_err();
+        let faults = Lesson::parse(source.as_bytes()).unwrap_err();
         assert!(faults[0].to_string().contains(error), "{}", faults[0]);
     }
 }
@@ -124,7 +124,7 @@ fn only_the_key_phrase_of_a_text_a_caption_or_a_conclusion_is_bold() {
     ));
     for _ in 0..3 {
         let buffer = render(&mut state);
-        let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.words;
+        let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.text;
         let cells = (area.column..area.column + area.columns).map(|x| &buffer[(x, area.row)]);
         let bold: String =
             cells.filter(|cell| cell.modifier.contains(Modifier::BOLD)).map(|cell| cell.symbol()).collect();
@@ -136,14 +136,14 @@ fn only_the_key_phrase_of_a_text_a_caption_or_a_conclusion_is_bold() {
 #[test]
 fn the_text_begins_at_one_place_throughout_a_lesson() {
     for (id, size) in [("one-decides", NORMAL), ("quorum", NORMAL), ("raft-replicate", (120, 36))] {
-        let mut state = learn(id, 0, "", Language::En);
+        let mut state = lesson_after(id, 0, "", Language::En);
         let mut places = BTreeSet::new();
         while turn_page(&mut state) {
             screen(&mut state, size);
             let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
             // A text without a picture begins at the top.
-            if !layout.stages.is_empty() {
-                places.insert((layout.words.column, layout.words.row));
+            if !layout.diagrams.is_empty() {
+                places.insert((layout.text.column, layout.text.row));
             }
         }
         assert_eq!(places.len(), 1, "{id}: {places:?}");

@@ -1,7 +1,7 @@
 //! A learner who goes astray in an exercise is either told that it is lost, or led to the goal by hints.
 
 use crate::common::tier::by_tier;
-use crate::screen::course::lesson::{NORMAL, home, learn, screen};
+use crate::screen::course::lesson::{NORMAL, home, lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::render;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ const OFFER: &str = "Press u to go back to before that move";
 const HINT: &str = "Your next move could be to ";
 
 pub fn open(id: &str, task: &str) -> State {
-    learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
+    lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
 }
 
 pub fn page(state: &State) -> &LessonScreen {
@@ -27,7 +27,7 @@ pub fn page(state: &State) -> &LessonScreen {
 }
 
 pub fn moves(state: &State) -> u64 {
-    page(state).runner.turn().unwrap().attempt.events()
+    page(state).runner.learner_run().unwrap().attempt.events()
 }
 
 /// Presses keys and waits for the background work. Returns the words of an 80x24 screen on one line.
@@ -172,7 +172,7 @@ par = 4
 "#
     );
 
-    let lesson = Arc::new(Lesson::read(file.as_bytes()).unwrap());
+    let lesson = Arc::new(Lesson::parse(file.as_bytes()).unwrap());
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson, Some(usize::MAX)).unwrap();
     state
@@ -197,7 +197,7 @@ fn a_move_after_which_the_search_fails_is_not_called_a_mistake_and_can_still_win
     for (language, offer, blame) in
         [(Language::En, "or play on.", "mistake"), (Language::Zh, "继续尝试", "问题")]
     {
-        let mut state = learn("mystery-f", index, "", language);
+        let mut state = lesson_after("mystery-f", index, "", language);
         let text = after(&mut state, "↓*4 space").replace(' ', "");
         assert!(text.contains(&offer.replace(' ', "")) && !text.contains(blame), "{text}");
 
@@ -211,7 +211,7 @@ fn undoing_a_kill_selects_that_node_again() {
     let down_after = |keys: &str| {
         let mut state = open("all-or-nothing", "worst-moment");
         press(&mut state, keys);
-        page(&state).runner.facts().down().among(page(&state).show.nodes).to_string()
+        page(&state).runner.facts().down().intersection(page(&state).show.nodes).to_string()
     };
     for undo in ["u", "←", "R"] {
         assert_eq!(down_after(&format!("→ k {undo} → k")), "n1", "{undo}");
@@ -255,7 +255,7 @@ fn a_mistake_that_another_key_makes_up_for_is_no_loss() {
 fn a_late_loss_is_blamed_on_the_move_after_which_only_other_keys_could_win() {
     let lines = include_str!("../../../../lessons/paxos/paxos-adopt.toml").lines();
     let with_all_keys: Vec<&str> = lines.filter(|line| !line.starts_with("allow =")).collect();
-    let lesson = Arc::new(Lesson::read(with_all_keys.join("\n").as_bytes()).unwrap());
+    let lesson = Arc::new(Lesson::parse(with_all_keys.join("\n").as_bytes()).unwrap());
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson.clone(), lesson.task("ask-others")).unwrap();
 
@@ -304,13 +304,13 @@ fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() 
         }
     }
     press(&mut state, "H enter");
-    assert_eq!(page(&state).page(), Page::Film(0));
+    assert_eq!(page(&state).page(), Page::Animation(0));
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_slow_check_says_that_it_is_running_until_it_ends() {
-    let lesson = Arc::new(Lesson::read(include_bytes!("../../../fixtures/slow-exercise.toml")).unwrap());
+    let lesson = Arc::new(Lesson::parse(include_bytes!("../../../fixtures/slow-exercise.toml")).unwrap());
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson, Some(0)).unwrap();
     press(&mut state, "space");

@@ -5,7 +5,7 @@ use crate::lesson::course::rule;
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::progress::{after, ids, skip_to_end};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, assert_shows, lab, look_at, pass_quarters, screen};
+use crate::screen::harness::{App, NARROW, assert_shows, assert_text_snapshot, lab, pass_quarters, screen};
 use synod::i18n::Language;
 use synod::lesson::course;
 use synod::tui::app::address;
@@ -23,7 +23,7 @@ fn ending(id: &str, finished: &[&str], language: Language) -> App {
 fn a_lesson_ends_with_the_progress_and_the_rules_so_far() {
     for language in Language::all() {
         let mut app = ending("raft-commit", &ids(&["agree", "raft"])[..6], language);
-        look_at(&format!("milestone-80x24-{}", language.code()), &screen(&mut app, NARROW));
+        assert_text_snapshot(&format!("milestone-80x24-{}", language.code()), &screen(&mut app, NARROW));
     }
 }
 

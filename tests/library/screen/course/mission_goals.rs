@@ -5,7 +5,7 @@ use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open, solutions};
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, WIDE, lab, screen, words};
+use crate::screen::harness::{App, WIDE, lab, screen, screen_prose};
 use std::path::Path;
 use synod::i18n::Language;
 use synod::lesson::lesson;
@@ -198,7 +198,7 @@ fn assert_takes_only_the_goals_row(app: &mut App, forms: [&str; 2]) {
     let before = lower_rows(app);
 
     let runner = &app.screens.lesson().unwrap().runner;
-    let goals = Vec::from_iter(runner.aims().iter().map(|(goal, _)| squeezed(&plain(goal).concat())));
+    let goals = Vec::from_iter(runner.conditions().iter().map(|(goal, _)| squeezed(&plain(goal).concat())));
     assert!(goals.iter().any(|goal| squeezed(&before[0]).ends_with(goal)), "{before:?}");
     assert!(forms.iter().any(|form| has_words_of(app.catalog().get(form), &before[0])), "{before:?}");
 
@@ -230,7 +230,7 @@ fn a_narrow_screen_keeps_the_goal_after_a_rewind() {
     let mut app = open("mid-write", Language::En);
     app.size = (70, 24);
     press(&mut app, "1 k → → 2 t →*3 c enter →*3 R");
-    assert!(words(&mut app, (70, 24)).contains("Goal 3/3: Lose the $50"));
+    assert!(screen_prose(&mut app, (70, 24)).contains("Goal 3/3: Lose the $50"));
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn the_other_ending_is_announced_for_one_step_and_only_a_reached_one_is_kept() {
     assert_shows(&mut app, "space k c enter d d → →", "Other ending: Let just one node");
     assert_shows(&mut app, "space", "Goal 3/3: Let just one node");
     assert_shows(&mut app, "R", "Goal 1/3");
-    assert!(!words(&mut app, NORMAL).contains("kept"));
+    assert!(!screen_prose(&mut app, NORMAL).contains("kept"));
     assert_shows(&mut app, "space k c enter d d →*3 R", "Ending kept. Let exactly one acceptor");
     assert_shows(&mut app, "L", "目标 1/3");
 }
@@ -260,7 +260,7 @@ fn a_goal_warns_of_the_messages_that_the_next_phase_would_deliver() {
 fn the_main_change_of_a_phase_still_leads_after_a_violation_has_interrupted_it() {
     let mut app = open("lose-a-write", Language::En);
     press(&mut app, "3 k c enter →*2 3 r t →*2 c enter →*2");
-    let text = words(&mut app, (120, 36));
+    let text = screen_prose(&mut app, (120, 36));
     assert!(text.contains("replace +50 with +20 at index 1.") && !text.contains("keep entry"), "{text}");
 }
 
@@ -268,7 +268,7 @@ fn the_main_change_of_a_phase_still_leads_after_a_violation_has_interrupted_it()
 fn a_reopened_mission_explains_its_last_phase_and_not_only_its_last_step() {
     let mut app = open("lose-a-write", Language::En);
     press(&mut app, "3 k c enter →*2 3 r t →*2 c enter →*2 esc space");
-    let text = words(&mut app, (120, 36));
+    let text = screen_prose(&mut app, (120, 36));
     assert!(text.contains("+50 with +20 at index 1.") && !text.contains("keeps entry"), "{text}");
 }
 
@@ -285,7 +285,7 @@ fn the_goal_to_kill_an_acceptor_names_the_acceptors() {
 fn a_violation_says_that_a_committed_entry_was_replaced() {
     let mut app = open("lose-a-write", Language::En);
     press_without_frames(&mut app, "3 k c enter → → r t → → c enter → →");
-    let seen = words(&mut app, NORMAL);
+    let seen = screen_prose(&mut app, NORMAL);
     assert!(seen.contains("The entry that n1 had committed at index 1 was replaced"), "{seen}");
     assert!(seen.contains("t2 +20 ✓") && !seen.contains("shrank"), "{seen}");
 }

@@ -1,6 +1,6 @@
 //! Whoever follows the hints of a mission wins it, and a move that synod played earns no credit.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::common::tier::in_parallel;
 use crate::screen::app::touch::{panel, tap, text};
@@ -77,8 +77,14 @@ fn ask_for_offer(app: &mut App) -> &'static str {
 /// The number of endings that are reached. In the course, a mission has two if its solution goes back.
 fn endings(app: &App) -> usize {
     let runner = &app.screens.lesson().unwrap().runner;
-    let goes_back = runner.task().lines().any(|command| command.line.to_string().starts_with("back"));
-    runner.aims().iter().rev().take(1 + usize::from(goes_back)).filter(|(_, is_reached)| *is_reached).count()
+    let goes_back = runner.task().commands().any(|command| command.command.to_string().starts_with("back"));
+    runner
+        .conditions()
+        .iter()
+        .rev()
+        .take(1 + usize::from(goes_back))
+        .filter(|(_, is_reached)| *is_reached)
+        .count()
 }
 
 /// Presses only `H` and the `enter` that it offers, until the mission is solved.
@@ -120,10 +126,11 @@ fn follow_hints(app: &mut App, place: &str) {
 /// Stands for a new window among the stray keys.
 const REOPEN: &str = "reopen";
 
-fn stray_move(app: &App, random: &mut Numbers) -> String {
+fn stray_move(app: &App, random: &mut Rng) -> String {
     let facts = &lab(app).facts;
     let node = random.one_of(&facts.nodes).id.number();
-    let used: Vec<String> = facts.clients.newest().map(|(_, request)| request.command.to_string()).collect();
+    let used: Vec<String> =
+        facts.clients.newest_first().map(|(_, request)| request.command.to_string()).collect();
 
     match random.below(10) {
         0..=2 => random.one_of(&["→", "→ →", "→*3", "space", "space space", "↓ space"]).into(),
@@ -138,7 +145,7 @@ fn stray_move(app: &App, random: &mut Numbers) -> String {
 }
 
 /// Plays the beginning of a solution and then stray keys. Returns the window and its keys, unless they have won.
-fn stray_position(folder: &Path, task: &str, random: &mut Numbers) -> Option<(App, String)> {
+fn stray_position(folder: &Path, task: &str, random: &mut Rng) -> Option<(App, String)> {
     let mut app = window(folder, task);
     let solution = random.one_of(&solutions(task));
     let inputs = parse(&solution);
@@ -171,7 +178,7 @@ fn stray_position(folder: &Path, task: &str, random: &mut Numbers) -> Option<(Ap
 }
 
 fn win_from_stray_position(task: &str, seed: u64) {
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     loop {
         let folder = tempfile::tempdir().unwrap();
         let Some((mut app, keys)) = stray_position(folder.path(), task, &mut random) else { continue };
@@ -278,7 +285,7 @@ fn a_mission_without_a_known_way_keeps_its_written_hints() {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
     let source = source.replacen("missed = \"chosen|length > 0\"", "missed = \"step == 2\"", 1);
-    update::open(&mut app, Arc::new(Lesson::read(source.as_bytes()).unwrap()), None).unwrap();
+    update::open(&mut app, Arc::new(Lesson::parse(source.as_bytes()).unwrap()), None).unwrap();
     press(&mut app, "space");
 
     for wanted in ["Hint: ", "synod found no way", "Hint: "] {
@@ -470,7 +477,7 @@ fn a_played_move_in_a_kept_ending_outlasts_the_rewind() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mission_without_a_conclusion_can_be_tried_again_after_a_played_win() {
     let source = include_str!("../../../fixtures/v0.7.0/missions/duel.toml").replace("\nso.en", "\n# so.en");
-    let lesson = Arc::new(Lesson::read(source.as_bytes()).unwrap());
+    let lesson = Arc::new(Lesson::parse(source.as_bytes()).unwrap());
     let folder = tempfile::tempdir().unwrap();
     let open_window = || {
         let mut app = home_with_progress(folder.path());

@@ -2,7 +2,7 @@
 
 use crate::common::tier::by_tier;
 use crate::screen::app::touch::{panel, tap, text};
-use crate::screen::course::lesson::{NORMAL, home, learn};
+use crate::screen::course::lesson::{NORMAL, home, lesson_after};
 use crate::screen::driver::{parse, press, send};
 use crate::screen::harness::{App, lab, screen};
 use std::time::Duration;
@@ -27,7 +27,7 @@ pub fn solutions(task: &str) -> Vec<String> {
 pub fn open(task: &str, language: Language) -> App {
     let mission = missions().iter().find(|mission| mission.task == task).unwrap();
     let index = mission.lesson.lesson().task(task).unwrap();
-    let mut app = App(learn(&mission.lesson.id, index, "space", language));
+    let mut app = App(lesson_after(&mission.lesson.id, index, "space", language));
     app.size = NORMAL;
     app
 }
@@ -108,7 +108,7 @@ fn hints_are_about_the_current_goal_and_then_the_page_shows_the_solution() {
     assert_shows(&mut app, "H H", "Looking for a way");
 
     press(&mut app, "esc H enter");
-    assert_eq!(app.screens.lesson().unwrap().page(), Page::Film(0));
+    assert_eq!(app.screens.lesson().unwrap().page(), Page::Animation(0));
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn playback_pauses_at_a_goal() {
     let mut app = open("stop-writes", Language::En);
     press(&mut app, "p");
     for _ in 0..100 {
-        app.pass(Duration::from_millis(500));
+        app.tick(Duration::from_millis(500));
     }
     assert!(!lab(&app).clock.playing);
     assert_shows(&mut app, "", "Goal 1 reached");
@@ -184,7 +184,7 @@ fn a_mission_is_solved_by_touch() {
 /// The caption of the lesson's page, after turning to the next animation.
 fn next_caption(app: &mut App) -> String {
     for _ in 0..3 {
-        if app.screens.lesson().unwrap().page() != Page::Film(0) {
+        if app.screens.lesson().unwrap().page() != Page::Animation(0) {
             press(app, "space");
         }
     }
@@ -205,7 +205,7 @@ fn the_rule_stops_the_learners_own_moves() {
             assert!(caption.contains("your own moves") && caption.contains(ending), "{caption}");
 
             let facts = app.screens.lesson().unwrap().runner.facts();
-            assert!(facts.broken.is_empty(), "{task}");
+            assert!(facts.injected_bugs.is_empty(), "{task}");
         }
     }
 }
@@ -272,7 +272,7 @@ fn assert_selection_is_pending(app: &App) {
 #[test]
 fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
     let exercise = synod::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
-    let mut app = App(learn("paxos-adopt", exercise, "↓ space ↑ space*2", Language::En));
+    let mut app = App(lesson_after("paxos-adopt", exercise, "↓ space ↑ space*2", Language::En));
     assert!(app.screens.lesson().unwrap().message.is_some());
 
     for _ in 0..20 {
@@ -310,7 +310,7 @@ fn the_first_question_after_a_mission_says_that_the_run_is_not_the_learners() {
         let mut seen = String::new();
         for index in lesson.task(&mission.task).unwrap() + 1..lesson.tasks.len() {
             let task = &lesson.tasks[index];
-            let mut app = App(learn(&mission.lesson.id, index, "", Language::En));
+            let mut app = App(lesson_after(&mission.lesson.id, index, "", Language::En));
             seen += &screen(&mut app, NORMAL).to_lowercase();
 
             if task.kind != TaskKind::Read {

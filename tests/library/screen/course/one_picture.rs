@@ -1,7 +1,7 @@
 //! Lessons, practice and the home screen use the lab's picture, and it keeps its place throughout a lesson.
 
 use crate::common::tier::{in_parallel, sample};
-use crate::screen::course::lesson::{home, learn, screen};
+use crate::screen::course::lesson::{home, lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::written_row;
 use ratatui::buffer::Buffer;
@@ -17,7 +17,7 @@ const SIZES: [(u16, u16); 3] = [(80, 24), (100, 30), (120, 36)];
 
 /// A lesson at this page of a task. Questions are skipped, and exercises show their solution.
 fn at(id: &str, task: &str, page: Page) -> State {
-    turned(learn(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En), task, page)
+    turned(lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En), task, page)
 }
 
 /// A lesson at a task, as if it had been written without `focused` and `hide`.
@@ -25,7 +25,7 @@ pub fn unfocused(id: &str, task: &str) -> State {
     let built_in = lesson(id).unwrap();
     let lines =
         built_in.file.text().lines().filter(|line| !line.starts_with("focused") && !line.starts_with("hide"));
-    let plain = Lesson::read(lines.collect::<Vec<_>>().join("\n").as_bytes()).unwrap();
+    let plain = Lesson::parse(lines.collect::<Vec<_>>().join("\n").as_bytes()).unwrap();
 
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     synod::tui::lesson::update::open(&mut state, plain.into(), built_in.task(task)).unwrap();
@@ -40,9 +40,9 @@ fn turned(mut state: State, task: &str, page: Page) -> State {
     let open = state.screens.lesson_mut().unwrap();
     // The last beat of a question has its answer.
     let is_merged = page == Page::Answer && open.is_question();
-    let page = if is_merged { Page::Film(open.runner.task().beats.len() - 1) } else { page };
+    let page = if is_merged { Page::Animation(open.runner.task().beats.len() - 1) } else { page };
     while open.page() != page {
-        if open.page() == Page::Turn {
+        if open.page() == Page::Exercise {
             assert!(open.runner.show_solution());
         } else {
             open.runner.skip().unwrap();
@@ -85,7 +85,7 @@ fn find(rows: &[String], text: &str) -> (i32, i32) {
 #[test]
 fn only_the_home_screen_of_a_large_terminal_has_a_ring() {
     for (mut state, is_lesson) in
-        [(home(Language::En), false), (at("kill-a-leader", "vote", Page::Film(0)), true)]
+        [(home(Language::En), false), (at("kill-a-leader", "vote", Page::Animation(0)), true)]
     {
         for (size, has_lanes) in [((80, 24), true), ((120, 35), true), ((119, 50), true), ((120, 36), false)]
         {
@@ -100,20 +100,21 @@ fn only_the_home_screen_of_a_large_terminal_has_a_ring() {
 fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
     for card in sample(library(), 30) {
         let lesson = card.lesson();
-        let mut state = learn(&card.id, 0, "", Language::En);
+        let mut state = lesson_after(&card.id, 0, "", Language::En);
         for size in SIZES {
             let mut places = std::collections::BTreeMap::new();
             for task in (0..lesson.tasks.len()).filter(|task| lesson.twin_at(*task).is_none()) {
                 let runner = &mut state.screens.lesson_mut().unwrap().runner;
                 runner.go_to(task);
                 let layout = runner.layouts(size, &synod::tui::lesson::page_items);
-                let Some(stage) = layout.stages.first().filter(|stage| !stage.seats.is_empty()) else {
+                let Some(stage) = layout.diagrams.first().filter(|stage| !stage.card_areas.is_empty()) else {
                     continue;
                 };
 
-                let columns: Vec<u16> = stage.seats.iter().map(|(_, seat)| seat.column).collect();
+                let columns: Vec<u16> =
+                    stage.card_areas.iter().map(|(_, card_area)| card_area.column).collect();
                 let place = (stage.form == Form::Ring, columns);
-                let first = places.entry(stage.seats.len()).or_insert(place.clone());
+                let first = places.entry(stage.card_areas.len()).or_insert(place.clone());
                 assert_eq!(*first, place, "{} {task} at {size:?}", card.id);
             }
         }
@@ -123,7 +124,7 @@ fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
 #[test]
 fn a_long_question_takes_no_part_from_the_picture() {
     assert_shows(
-        &mut at("raft-commit", "lost-answer", Page::Film(0)),
+        &mut at("raft-commit", "lost-answer", Page::Animation(0)),
         &["AppendEntries", "committed, but", "+50 waiting"],
     );
 }
@@ -160,7 +161,7 @@ fn a_violation_is_named_and_nothing_in_it_is_green() {
 
 #[test]
 fn the_smallest_cards_keep_their_balances() {
-    let seen = picture(&mut at("one-server", "you-decide", Page::Turn), (40, 12));
+    let seen = picture(&mut at("one-server", "you-decide", Page::Exercise), (40, 12));
     assert!(seen.contains("│ $120 │ │ $100 │"), "{seen}");
 }
 
@@ -176,7 +177,7 @@ fn two_majorities_are_shown_with_the_node_in_both() {
 
 #[test]
 fn a_heartbeat_refills_every_timer() {
-    let mut pages = [0, 1].map(|beat| at("kill-a-leader", "phases", Page::Film(beat)));
+    let mut pages = [0, 1].map(|beat| at("kill-a-leader", "phases", Page::Animation(beat)));
     assert_shows(&mut pages[0], &["heartbeat", "━━"]);
 
     for size in SIZES {
@@ -193,13 +194,13 @@ fn a_heartbeat_refills_every_timer() {
 
 #[test]
 fn a_denied_vote_is_shown_with_both_logs() {
-    let mut state = at("raft-election-restriction", "rule", Page::Film(0));
+    let mut state = at("raft-election-restriction", "rule", Page::Animation(0));
     assert_shows(&mut state, &["vote denied", "RequestVote", "◷", "n2 t1 +50", "n3 candidate", "n3\n"]);
 }
 
 #[test]
 fn the_overlap_below_a_table_names_its_nodes() {
-    let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Film(0)), (80, 24)).join("\n");
+    let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Animation(0)), (80, 24)).join("\n");
     assert!(seen.contains("ballot 1.n5: n2 and n3 are in both majorities") && !seen.contains('◂'), "{seen}");
 }
 
@@ -227,20 +228,23 @@ fn an_induction_is_one_key_behind_its_idea() {
 #[test]
 fn the_rejections_and_promises_of_a_text_are_shown() {
     assert_shows(
-        &mut at("paxos-duel", "nearly", Page::Film(1)),
+        &mut at("paxos-duel", "nearly", Page::Animation(1)),
         &["preempted", "promised 2.n3 │ │ promised 2.n3", "Reject"],
     );
     assert_shows(
-        &mut at("broken-first-come", "beside", Page::Film(0)),
+        &mut at("broken-first-come", "beside", Page::Animation(0)),
         &["promised 3.n3 │ │ promised 3.n3", "Reject"],
     );
-    assert_shows(&mut at("broken-repair-ladder", "numbers", Page::Film(0)), &["promised 2.n2", "Reject"]);
-    assert_shows(&mut at("paxos-crash", "reboot", Page::Film(0)), &["promised 2.n3", "Reject"]);
+    assert_shows(
+        &mut at("broken-repair-ladder", "numbers", Page::Animation(0)),
+        &["promised 2.n2", "Reject"],
+    );
+    assert_shows(&mut at("paxos-crash", "reboot", Page::Animation(0)), &["promised 2.n3", "Reject"]);
 }
 
 #[test]
 fn a_log_is_compared_with_the_slots_of_multi_paxos() {
-    assert_shows(&mut at("paxos-stable-leader", "number", Page::Film(0)), &["t1 +20", "1.n3 +20"]);
+    assert_shows(&mut at("paxos-stable-leader", "number", Page::Animation(0)), &["t1 +20", "1.n3 +20"]);
 }
 
 #[test]
@@ -251,7 +255,7 @@ fn a_question_about_code_shows_the_faulty_line() {
 
 #[test]
 fn each_side_of_a_partition_has_its_own_label() {
-    let state = at("paxos-duel", "next-cat", Page::Film(0));
+    let state = at("paxos-duel", "next-cat", Page::Animation(0));
     assert_wall_separates(state, &["n1 proposer", "minority"], &["n2 acceptor", "majority"]);
 }
 
@@ -262,7 +266,10 @@ fn a_side_is_not_called_a_minority_if_its_nodes_count_other_members() {
         assert!(!picture(&mut state, size).contains("minority"));
     }
     assert_wall_separates(state, &["n1 follower", "old 2 of 3"], &["n4 follower", "old 1 of 3, new 3 of 3"]);
-    assert_shows(&mut at("raft-membership", "old-room", Page::Turn), &["2 of 3 members", "3 of 5 members"]);
+    assert_shows(
+        &mut at("raft-membership", "old-room", Page::Exercise),
+        &["2 of 3 members", "3 of 5 members"],
+    );
 }
 
 /// The first text of each side is the title of a card.
@@ -311,7 +318,7 @@ fn mistakes_in_groups_and_shards_are_reported() {
         ),
     ] {
         let source = lesson(id).unwrap().file.text().replace(right, wrong);
-        let faults = Lesson::read(source.as_bytes()).unwrap_err();
+        let faults = Lesson::parse(source.as_bytes()).unwrap_err();
         assert!(faults[0].to_string().contains(error), "{}", faults[0]);
     }
 }
@@ -327,8 +334,8 @@ fn optional_lessons_show_what_their_texts_argue_from() {
     for (id, task, page, part) in [
         ("old-leader", "late", Page::Text, "success"),
         ("raft-retry", "number", Page::Answer, "│ balance 110"),
-        ("price", "takeover", Page::Film(0), "lacks a confirmed write"),
-        ("disturber", "with-write", Page::Film(1), "n2 t1 +20"),
+        ("price", "takeover", Page::Animation(0), "lacks a confirmed write"),
+        ("disturber", "with-write", Page::Animation(1), "n2 t1 +20"),
         ("raft-membership", "overlap", Page::Text, "in both: n2"),
     ] {
         assert_shows(&mut at(id, task, page), &[part]);
@@ -355,7 +362,7 @@ fn a_violation_is_named_however_tight_the_page_is() {
 
     let mut checked = 0;
     for id in ids {
-        let mut state = learn(id, 0, "", Language::En);
+        let mut state = lesson_after(id, 0, "", Language::En);
         while turn_page(&mut state) {
             let spoken = screen_reader::screen_reader_lines(&state);
             let Some((_, violation)) = spoken.iter().find_map(|line| line.split_once("violated: ")) else {
@@ -367,7 +374,7 @@ fn a_violation_is_named_however_tight_the_page_is() {
             for size in [(40, 12), (80, 24), (120, 36)] {
                 let rows = screen(&mut state, size);
                 let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
-                assert!(is_named(&rows) || layout.stages.is_empty(), "{id}: {rows:#?}");
+                assert!(is_named(&rows) || layout.diagrams.is_empty(), "{id}: {rows:#?}");
                 checked += 1;
             }
         }
@@ -381,7 +388,7 @@ pub fn turn_page(state: &mut State) -> bool {
     if open.page() == Page::End {
         return false;
     }
-    if open.page() != Page::Turn || !open.runner.show_solution() {
+    if open.page() != Page::Exercise || !open.runner.show_solution() {
         open.runner.skip().unwrap();
     }
     enter_page(open, true);
@@ -390,20 +397,20 @@ pub fn turn_page(state: &mut State) -> bool {
 
 #[test]
 fn a_ballot_is_preempted_once_the_bug_is_removed() {
-    assert_shows(&mut at("broken-first-come", "beside", Page::Film(0)), &["preempted"]);
+    assert_shows(&mut at("broken-first-come", "beside", Page::Animation(0)), &["preempted"]);
 }
 
 #[test]
 fn a_read_is_shown_as_an_entry_or_with_its_heartbeats() {
-    assert_shows(&mut at("three-reads", "two-ways", Page::Film(0)), &["t1 read"]);
+    assert_shows(&mut at("three-reads", "two-ways", Page::Animation(0)), &["t1 read"]);
 
-    let seen = picture(&mut at("three-reads", "two-ways", Page::Film(1)), SIZES[0]);
+    let seen = picture(&mut at("three-reads", "two-ways", Page::Animation(1)), SIZES[0]);
     assert_eq!(seen.lines().find(|row| row.contains("heartbeat")).unwrap().matches('▶').count(), 2, "{seen}");
 }
 
 #[test]
 fn compared_runs_keep_their_borders() {
-    let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Film(0)), SIZES[0]);
+    let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Animation(0)), SIZES[0]);
     assert!(seen.contains("n2 follower╮"), "{seen}");
     assert_eq!(seen.matches('╭').count(), seen.matches('╮').count(), "{seen}");
 }
@@ -416,17 +423,17 @@ fn the_legend_explains_the_term_of_a_snapshot() {
 
 #[test]
 fn a_balance_keeps_its_name_during_a_membership_change() {
-    assert_shows(&mut at("raft-membership", "list", Page::Film(0)), &["balance 100"]);
+    assert_shows(&mut at("raft-membership", "list", Page::Animation(0)), &["balance 100"]);
 }
 
 #[test]
 fn an_aborted_transaction_is_not_called_finished() {
-    assert_shows(&mut at("all-or-nothing", "veto", Page::Film(0)), &["Aborted"]);
+    assert_shows(&mut at("all-or-nothing", "veto", Page::Animation(0)), &["Aborted"]);
 }
 
 /// The pages of a lesson on which a row of messages is written as text.
 fn pages_with_written_rows(id: &str, language: Language) -> Vec<String> {
-    let mut state = learn(id, 0, "", language);
+    let mut state = lesson_after(id, 0, "", language);
     let mut pages = Vec::new();
     loop {
         for size in [(80, 24), (120, 36)] {

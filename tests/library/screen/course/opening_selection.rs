@@ -1,7 +1,7 @@
 //! An exercise opens with the same selection, whatever came before.
 
 use crate::common::tier::{in_parallel, sample};
-use crate::screen::course::lesson::learn;
+use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::{open, page};
 use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
@@ -37,10 +37,10 @@ fn the_mission_before_an_exercise_leaves_no_crashed_node_selected() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_exercise_opens_in_its_lesson_as_it_does_alone() {
     in_parallel(sample(library(), 8), |card| {
-        let mut state = learn(&card.id, 0, "", Language::En);
+        let mut state = lesson_after(&card.id, 0, "", Language::En);
         for exercise in exercises(card) {
             turn_to(&mut state, exercise);
-            let alone = learn(&card.id, exercise, "", Language::En);
+            let alone = lesson_after(&card.id, exercise, "", Language::En);
             assert_eq!(selection(&state), selection(&alone), "{}, task {exercise}", card.id);
         }
     });

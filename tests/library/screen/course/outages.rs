@@ -1,6 +1,6 @@
 //! Outages keep the meaning of stored answers, although their titles, pages and the order of their answers have changed.
 
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::lesson::{Runner, lesson};
@@ -13,7 +13,7 @@ const ANSWERED: &str = include_str!("../../../fixtures/v0.9.0/outages-progress.t
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_stored_answer_keeps_its_meaning_on_the_screen_and_in_plain_mode() {
-    let stored = Progress::read(ANSWERED).unwrap().lessons;
+    let stored = Progress::parse(ANSWERED).unwrap().lessons;
     let mut right_is_last = 0;
     for (number, (name, record)) in stored.iter().enumerate() {
         let (id, _) = name.split_once('/').unwrap();
@@ -27,10 +27,10 @@ fn every_stored_answer_keeps_its_meaning_on_the_screen_and_in_plain_mode() {
         plain.advance().unwrap();
         assert_eq!(plain.record().answers, record.answers, "{id}");
 
-        let mut state = learn(id, task, "", Language::En);
+        let mut state = lesson_after(id, task, "", Language::En);
         let runner = &state.screens.lesson().unwrap().runner;
         let options = runner.options();
-        let right = runner.playthrough().scenes[task].correct_option(runner.task());
+        let right = runner.playthrough().played_tasks[task].correct_option(runner.task());
         right_is_last += usize::from(right == Some(options.len() - 1));
 
         let place = options.iter().position(|option| *option == answer).unwrap();
@@ -42,7 +42,7 @@ fn every_stored_answer_keeps_its_meaning_on_the_screen_and_in_plain_mode() {
 
 #[test]
 fn every_outage_finds_its_stored_record() {
-    for name in Progress::read(ANSWERED).unwrap().lessons.keys() {
+    for name in Progress::parse(ANSWERED).unwrap().lessons.keys() {
         let (id, _) = name.split_once('/').unwrap();
         assert_eq!(lesson(id).unwrap().record_name(), *name);
     }
@@ -55,7 +55,7 @@ fn the_advice_the_simplifications_and_the_sources_share_one_screen() {
         for (language, advice, model) in
             [(Language::En, "your own cluster", "model simplifies"), (Language::Zh, "自己的集群", "简化之处")]
         {
-            let seen = screen(&mut learn(id, usize::MAX, "", language), NORMAL).join("\n");
+            let seen = screen(&mut lesson_after(id, usize::MAX, "", language), NORMAL).join("\n");
             assert!([advice, model, "https://"].iter().all(|part| seen.contains(part)), "{seen}");
         }
     }

@@ -1,6 +1,6 @@
 //! Pages show what their text says, and reveal nothing too early.
 
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use synod::diagram::Diagram;
@@ -14,7 +14,7 @@ const COLOURS: u64 = 5;
 
 #[test]
 fn secrets_are_not_revealed_early() {
-    let mut state = learn("mystery-b", 0, "esc", Language::En);
+    let mut state = lesson_after("mystery-b", 0, "esc", Language::En);
     let home = screen(&mut state, (120, 36)).join("\n");
     assert!(home.contains("Case B") && !home.contains("heartbeat"), "{home}");
 }
@@ -22,12 +22,12 @@ fn secrets_are_not_revealed_early() {
 #[test]
 fn a_lesson_ends_with_the_run_of_the_learner() {
     let lesson = synod::lesson::lesson("golf-two-leaders").unwrap();
-    let mut state = learn("golf-two-leaders", lesson.tasks.len() - 1, "", Language::En);
+    let mut state = lesson_after("golf-two-leaders", lesson.tasks.len() - 1, "", Language::En);
     let story = state.screens.lesson_mut().unwrap();
-    for line in lesson.tasks.last().unwrap().lines() {
-        story.runner.act(&line.line.to_string(), &mut |_| {}).unwrap();
+    for line in lesson.tasks.last().unwrap().commands() {
+        story.runner.act(&line.command.to_string(), &mut |_| {}).unwrap();
     }
-    let own = story.runner.turn().unwrap().facts().time;
+    let own = story.runner.learner_run().unwrap().facts().time;
     while story.page() != Page::End {
         story.runner.advance().unwrap();
         enter_page(story, true);
@@ -49,7 +49,7 @@ fn a_new_node_is_not_shown_as_restarted() {
 
 #[test]
 fn reached_conditions_are_ticked() {
-    let mut state = learn("quorum", 3, "", Language::En);
+    let mut state = lesson_after("quorum", 3, "", Language::En);
     let seen = screen(&mut state, (120, 36));
     let aim = seen.iter().find(|row| row.contains("election has started")).unwrap();
     assert!(aim.contains('✓'), "{aim}");
@@ -57,7 +57,7 @@ fn reached_conditions_are_ticked() {
 
 #[test]
 fn the_line_in_question_is_visible() {
-    let mut state = learn("broken-request-vote", 2, "", Language::En);
+    let mut state = lesson_after("broken-request-vote", 2, "", Language::En);
     for size in [(120, 36), (160, 45)] {
         let seen = screen(&mut state, size).join("\n");
         assert!(seen.contains("on RequestVote(") && seen.contains("grant the vote"), "{seen}");
@@ -66,7 +66,7 @@ fn the_line_in_question_is_visible() {
 
 #[test]
 fn charts_are_centered() {
-    let mut state = learn("raft-split-vote", 5, "2 space", Language::En);
+    let mut state = lesson_after("raft-split-vote", 5, "2 space", Language::En);
     refresh(state.screens.lesson_mut().unwrap());
     let seen = screen(&mut state, (120, 36));
     let row = seen.iter().position(|row| row.contains("150..155")).unwrap();
@@ -78,7 +78,7 @@ fn charts_are_centered() {
 fn the_ballots_of_two_proposers_have_two_colors() {
     let mut wrong = Vec::new();
     for card in library().iter().filter(|card| card.chapter == "paxos") {
-        let mut state = learn(&card.id, 0, "", Language::En);
+        let mut state = lesson_after(&card.id, 0, "", Language::En);
         let runner = &mut state.screens.lesson_mut().unwrap().runner;
         for task in 0..runner.position().tasks {
             runner.go_to(task);
@@ -116,7 +116,7 @@ fn the_pictures_of_the_bad_night_have_the_elections_and_the_step_down_of_their_t
         ("space", &["RequestVote", "vote granted", "AppendEntries [t2 +20]", "⊗ crashed"][..]),
         ("space space", &["stale term", "RequestVote", "vote granted", "AppendEntries [t1 +50]"]),
     ] {
-        let seen = screen(&mut learn("raft-figure-8", 0, keys, Language::En), NORMAL);
+        let seen = screen(&mut lesson_after("raft-figure-8", 0, keys, Language::En), NORMAL);
         let mut lines = seen.iter();
         assert!(rows.iter().all(|row| lines.any(|line| line.contains(row))), "{seen:#?}");
     }

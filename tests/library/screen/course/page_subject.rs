@@ -1,10 +1,10 @@
 //! A page shows the events and the messages that it is about, and a lesson can leave out or add parts of its picture.
 
 use crate::screen::app::touch;
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lesson_pages::open_source;
 use crate::screen::driver::press;
-use crate::screen::harness::look_at;
+use crate::screen::harness::assert_text_snapshot;
 use synod::i18n::Language;
 use synod::lesson::{Lesson, lesson};
 
@@ -42,11 +42,11 @@ fn assert_has(seen: &str, present: &[&str], absent: &[&str]) {
 fn bands_and_twins_match_their_snapshots() {
     for language in Language::all() {
         let task = lesson("paxos-adopt").unwrap().task("two-reports").unwrap();
-        let bands = screen(&mut learn("paxos-adopt", task, "", language), NORMAL);
-        look_at(&format!("lesson-bands-80x24-{}", language.code()), &bands.join("\n"));
+        let bands = screen(&mut lesson_after("paxos-adopt", task, "", language), NORMAL);
+        assert_text_snapshot(&format!("lesson-bands-80x24-{}", language.code()), &bands.join("\n"));
 
-        let twins = screen(&mut learn("paxos-stable-leader", 1, "3 space", language), NORMAL);
-        look_at(&format!("lesson-twins-80x24-{}", language.code()), &twins.join("\n"));
+        let twins = screen(&mut lesson_after("paxos-stable-leader", 1, "3 space", language), NORMAL);
+        assert_text_snapshot(&format!("lesson-twins-80x24-{}", language.code()), &twins.join("\n"));
     }
 }
 
@@ -184,7 +184,7 @@ fn mistakes_in_these_keys_are_reported() {
         ("label = [{ nodes = ['n1'], text.en = 'x', value = 'node.term' }]", "must contain"),
         ("label = [{ nodes = ['n1'], text.en = 'x', when = 'node.trem > 1' }]", "trem"),
     ] {
-        let faults = Lesson::read(source(RAFT, keys).as_bytes()).unwrap_err();
+        let faults = Lesson::parse(source(RAFT, keys).as_bytes()).unwrap_err();
         assert!(faults[0].to_string().contains(error), "{keys}: {}", faults[0]);
     }
 }
@@ -205,7 +205,7 @@ fn the_trail_words_the_commands_of_an_operator() {
 #[test]
 fn a_follower_of_its_own_leader_is_not_called_removed() {
     let task = lesson("last-resort").unwrap().task("return").unwrap();
-    let mut state = learn("last-resort", task, "", Language::En);
+    let mut state = lesson_after("last-resort", task, "", Language::En);
     while state.screens.lesson().unwrap().runner.position().task == task {
         assert_has(&screen(&mut state, NORMAL).join("\n"), &[], &["n1 removed", "n2 removed"]);
         if !crate::screen::course::one_picture::turn_page(&mut state) {
@@ -271,12 +271,12 @@ fn a_touch_screen_colors_a_name_only_if_it_means_one_card() {
 #[test]
 fn the_timers_of_compared_runs_have_one_scale() {
     let task = lesson("raft-split-vote").unwrap().task("thousand").unwrap();
-    let state = learn("raft-split-vote", task, "", Language::En);
+    let state = lesson_after("raft-split-vote", task, "", Language::En);
     let page = state.screens.lesson().unwrap();
 
     let [left, right] = [&page.overview, &page.twin_overview].map(|overview| {
         let cells = overview.table.columns.iter().flat_map(|column| &column.cells);
-        cells.filter_map(|cell| cell.gauge).map(|(_, total_ms)| total_ms).collect::<Vec<_>>()
+        cells.filter_map(|cell| cell.timer_progress).map(|(_, total_ms)| total_ms).collect::<Vec<_>>()
     });
     assert!(!left.is_empty());
     assert_eq!(left, right);
@@ -287,8 +287,8 @@ fn a_mystery_opens_no_lab_with_the_moves_that_its_exercise_asks_for() {
     for letter in 'a'..='f' {
         let id = format!("mystery-{letter}");
         let failure = lesson(&id).unwrap().task("failure").unwrap();
-        assert!(learn(&id, failure, "tab", Language::En).screens.lab().is_none(), "{id}");
-        assert!(learn(&id, failure + 1, "tab", Language::En).screens.lab().is_some(), "{id}");
+        assert!(lesson_after(&id, failure, "tab", Language::En).screens.lab().is_none(), "{id}");
+        assert!(lesson_after(&id, failure + 1, "tab", Language::En).screens.lab().is_some(), "{id}");
     }
 }
 

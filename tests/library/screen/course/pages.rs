@@ -1,7 +1,7 @@
 //! Every word of all lessons is visible, in both languages, at every size with a different layout.
 
 use crate::common::tier::{in_parallel, sample};
-use crate::screen::course::lesson::learn;
+use crate::screen::course::lesson::lesson_after;
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::render;
 use ratatui::buffer::Buffer;
@@ -13,7 +13,7 @@ use synod::lesson::library;
 use synod::lesson::library::LessonCard;
 use synod::lesson::markup::plain;
 use synod::lesson::runner::Page;
-use synod::lesson::sheet::{SheetItem, Tone};
+use synod::lesson::sheet::{SheetItem, TextRole};
 use synod::tui::app::State;
 use synod::tui::lesson::{self, CachedLayout, LessonScreen};
 
@@ -53,18 +53,22 @@ fn required_texts(story: &LessonScreen) -> Vec<String> {
     let caption = story.runner.caption();
     let task = story.runner.task();
     let has_verdict =
-        task.kind == TaskKind::Predict && story.page() == Page::Film(task.beats.len().saturating_sub(1));
+        task.kind == TaskKind::Predict && story.page() == Page::Animation(task.beats.len().saturating_sub(1));
     if !caption.is_empty() && !has_verdict {
         return vec![plain(&caption).join(" ")];
     }
 
     let mut items = story.items(story.runner.language.catalog());
-    items.push(SheetItem::new(Tone::Tell, caption));
-    let has_begun = story.has_acted() || items.iter().any(|item| item.tone == Tone::Hint);
-    if has_begun && !story.runner.aims().is_empty() && !story.awaits_mission() {
-        items.retain(|item| !matches!(item.tone, Tone::Aim(_)));
+    items.push(SheetItem::new(TextRole::Explanation, caption));
+    let has_begun = story.has_acted() || items.iter().any(|item| item.role == TextRole::Hint);
+    if has_begun && !story.runner.conditions().is_empty() && !story.awaits_mission() {
+        items.retain(|item| !matches!(item.role, TextRole::Condition(_)));
     }
-    items.iter().filter(|item| item.tone != Tone::Past).map(|item| plain(&item.blocks).join(" ")).collect()
+    items
+        .iter()
+        .filter(|item| item.role != TextRole::OtherOption)
+        .map(|item| plain(&item.blocks).join(" "))
+        .collect()
 }
 
 impl Reading {
@@ -90,11 +94,11 @@ impl Reading {
 
         let mut buffer = render(&mut self.state);
         let placed = self.state.screens.lesson().unwrap().cached_layout.clone().unwrap();
-        let mut all = seen(&buffer, placed.layout.words);
+        let mut all = seen(&buffer, placed.layout.text);
         while self.state.hit_map.text_rows.1 > 0 {
             press_without_frames(&mut self.state, "space");
             buffer = render(&mut self.state);
-            all += &seen(&buffer, placed.layout.words);
+            all += &seen(&buffer, placed.layout.text);
         }
 
         let story = self.state.screens.lesson().unwrap();
@@ -118,7 +122,7 @@ impl Reading {
     fn read_on(&mut self, task: usize) {
         loop {
             // The searches must be finished.
-            self.state.screens.lesson_mut().unwrap().runner.prove(true);
+            self.state.screens.lesson_mut().unwrap().runner.start_searches(true);
             lesson::update::enter_page(self.state.screens.lesson_mut().unwrap(), true);
             self.look();
             let runner = &mut self.state.screens.lesson_mut().unwrap().runner;
@@ -141,10 +145,10 @@ impl Reading {
             self.look();
         }
         let lesson = self.state.screens.lesson().unwrap().runner.lesson().clone();
-        for line in lesson.tasks[task].lines() {
+        for line in lesson.tasks[task].commands() {
             let story = self.state.screens.lesson_mut().unwrap();
             if !story.is_reached() {
-                story.runner.act(&line.line.to_string(), &mut |_| {}).unwrap();
+                story.runner.act(&line.command.to_string(), &mut |_| {}).unwrap();
                 lesson::update::refresh(story);
             }
         }
@@ -157,7 +161,7 @@ impl Reading {
 }
 
 fn read(card: &LessonCard) -> Vec<String> {
-    let state = learn(&card.id, 0, "", Language::En);
+    let state = lesson_after(&card.id, 0, "", Language::En);
     let mut reading = Reading { state, placed: BTreeMap::new(), wrong: Vec::new() };
     let lesson = card.lesson();
     for (task, of) in lesson.tasks.iter().enumerate() {

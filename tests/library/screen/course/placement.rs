@@ -27,7 +27,7 @@ fn take_test(seed: u64, mut is_right: impl FnMut(usize, usize) -> bool) -> State
 
         let question = practice(&mut state).case();
         let count = question.answers().count();
-        let answer = (question.right() + usize::from(!is_right(number, count))) % count;
+        let answer = (question.correct_index() + usize::from(!is_right(number, count))) % count;
         update::perform(&mut state, synod::tui::action::UiCommand::SelectIndex(answer));
 
         // The consequences of a wrong answer do not matter here, and finding them takes long.

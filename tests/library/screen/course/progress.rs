@@ -193,7 +193,8 @@ fn score_page(language: Language) -> State {
 /// Answers the open question, and turns its pages.
 fn answer(state: &mut State, is_right: bool) {
     let runner = &state.screens.lesson().unwrap().runner;
-    let right = runner.playthrough().scenes[runner.position().task].correct_option(runner.task()).unwrap();
+    let right =
+        runner.playthrough().played_tasks[runner.position().task].correct_option(runner.task()).unwrap();
     let option = (right + usize::from(!is_right)) % runner.task().options.len();
     press(state, &format!("{} space", option + 1));
     while state.screens.lesson().is_some_and(|lesson| !lesson.is_question()) {
@@ -219,7 +220,7 @@ fn missed_questions_are_asked_again_until_they_are_corrected() {
     let seen = text(&mut state);
     assert!(seen.contains("correct, 5 corrected") && !seen.contains("Retry"), "{seen}");
     let progress = state.store.as_ref().unwrap().progress();
-    assert_eq!(progress.wrong().len(), questions + guesses, "first answers stay");
+    assert_eq!(progress.missed_questions().len(), questions + guesses, "first answers stay");
     assert_eq!(progress.latest, None, "the place in the course stays");
 }
 

@@ -2,7 +2,7 @@
 
 use crate::common::tier::{in_parallel, sample};
 use crate::screen::app::touch::{panel, tap, text};
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, goal_allowing, moves, open, page};
 use crate::screen::course::missions::solutions;
 use crate::screen::driver::{Input, press, send};
@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use synod::i18n::Language;
 use synod::lesson::format::TaskKind;
 use synod::lesson::library::LessonCard;
-use synod::lesson::markup::Insert;
+use synod::lesson::markup::PlaceholderContent;
 use synod::lesson::{Page, course, library};
 use synod::tui::app::{Flow, State};
 use synod::tui::home::missions;
@@ -59,7 +59,7 @@ fn assert_no_key_is_ignored(fresh: impl Fn() -> State) {
 fn no_key_of_the_lab_is_ignored_at_the_start_of_an_exercise() {
     in_parallel(sample(course::route(), 14), |card| {
         for index in exercises(card) {
-            assert_no_key_is_ignored(|| learn(&card.id, index, "", Language::En));
+            assert_no_key_is_ignored(|| lesson_after(&card.id, index, "", Language::En));
         }
     });
 }
@@ -78,7 +78,7 @@ fn no_key_of_the_lab_is_ignored_in_a_mission_or_on_its_page() {
     in_parallel(sample(missions(), 8), |mission| {
         let index = mission.lesson.lesson().task(&mission.task).unwrap();
         for keys in ["", "space"] {
-            assert_no_key_is_ignored(|| learn(&mission.lesson.id, index, keys, Language::Zh));
+            assert_no_key_is_ignored(|| lesson_after(&mission.lesson.id, index, keys, Language::Zh));
         }
     });
 }
@@ -87,7 +87,7 @@ fn no_key_of_the_lab_is_ignored_in_a_mission_or_on_its_page() {
 fn a_phase_is_the_same_as_its_deliveries_one_by_one() {
     let script = |keys: &str| {
         let state = election(&format!("{CAMPAIGN} {keys}"));
-        page(&state).runner.turn().unwrap().run.script()
+        page(&state).runner.learner_run().unwrap().run.script()
     };
     assert_eq!(script("→"), script("space*3"));
     // Two of the three votes solve the exercise.
@@ -188,9 +188,11 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
     for card in library() {
         let lesson = card.lesson();
         for task in exercises(card).into_iter().map(|index| &lesson.tasks[index]) {
-            let gaps = task.text.all().flat_map(|(_, prose)| &prose.text.gaps);
+            let gaps = task.text.all().flat_map(|(_, prose)| &prose.text.placeholders);
             let named: BTreeSet<String> = gaps
-                .filter_map(|gap| if let Insert::Key(name) = &gap.insert { Some(name.clone()) } else { None })
+                .filter_map(|gap| {
+                    if let PlaceholderContent::Key(name) = &gap.content { Some(name.clone()) } else { None }
+                })
                 .collect();
 
             // The new key of this exercise loses at once, so its text also names the one to press before it.
@@ -213,7 +215,7 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
 
 #[test]
 fn the_chinese_footer_of_an_exercise_names_actions_and_quotes_the_message() {
-    let mut state = learn("kill-a-leader", 5, "3 k 2 t", Language::Zh);
+    let mut state = lesson_after("kill-a-leader", 5, "3 k 2 t", Language::Zh);
     for (size, offer) in
         [((80, 24), "→ 阶段"), ((160, 45), "→ 下一阶段"), ((160, 45), "space 投递“RequestVote”")]
     {

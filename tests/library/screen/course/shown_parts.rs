@@ -1,7 +1,7 @@
 //! At 80x24, every page of every lesson shows what its `show` asks for and what its text names, in both languages.
 
 use crate::common::tier::{in_parallel, sample};
-use crate::screen::course::lesson::{NORMAL, learn};
+use crate::screen::course::lesson::{NORMAL, lesson_after};
 use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::{render, rows};
@@ -14,7 +14,7 @@ use synod::i18n::{Language, MessageCatalog};
 use synod::lesson::library;
 use synod::model::overview::NodeTable;
 use synod::model::overview::StateColumn;
-use synod::model::{NOTHING, UiText};
+use synod::model::{ABSENT_TEXT, UiText};
 use synod::tui::lesson::LessonScreen;
 
 /// Something that a picture must show in one of these forms.
@@ -28,7 +28,7 @@ fn lines(buffer: &Buffer, area: Area) -> Vec<String> {
 }
 
 fn forms(text: &UiText, catalog: &MessageCatalog) -> Forms {
-    vec![catalog.format(text), catalog.fill(&format!("{}-short", text.key), &text.values)]
+    vec![catalog.format(text), catalog.fill(&format!("{}-short", text.key), &text.arguments)]
 }
 
 /// What must be on a node's card or in its row of the table.
@@ -40,8 +40,8 @@ fn node_parts(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Vec<F
         parts.push(roles);
     }
     // A node with ballots has the lines of its card in the lab.
-    let own_lines = &table.rows[card.id.index()].body;
-    let values = card.lines.iter().filter(|line| line.value != NOTHING);
+    let own_lines = &table.rows[card.id.index()].card_lines;
+    let values = card.lines.iter().filter(|line| line.value != ABSENT_TEXT);
     parts.extend(values.flat_map(|line| line.value.split([' ', '/'])).map(|word| vec![word.into()]));
     if has_bands(table) {
         parts.extend(own_lines.iter().map(|line| forms(&line.text, catalog)));
@@ -49,7 +49,7 @@ fn node_parts(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Vec<F
     }
 
     let cells = leader_columns(table).map(|column| forms(&column.cells[card.id.index()].text, catalog));
-    parts.extend(cells.filter(|forms| forms[0] != NOTHING));
+    parts.extend(cells.filter(|forms| forms[0] != ABSENT_TEXT));
 
     // Logs are shown whole.
     for tile in table.grid.columns.iter().filter_map(|column| column.tiles[card.id.index()].as_ref()) {
@@ -59,7 +59,7 @@ fn node_parts(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Vec<F
 }
 
 fn has_bands(table: &NodeTable) -> bool {
-    table.grid.columns.iter().any(|column| column.band.is_some())
+    table.grid.columns.iter().any(|column| column.ballot_summary.is_some())
 }
 
 /// The columns that no card stands for.
@@ -95,7 +95,7 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let layout = &screen.cached_layout.as_ref().unwrap().layout;
     let picture = lines(buffer, layout.area).concat();
     // A chart or a picture of shards takes the place of the nodes.
-    if !screen.diagram.spreads.is_empty()
+    if !screen.diagram.distributions.is_empty()
         || picture
             .contains(&catalog.fill("board.shard", &[("name", String::from("A").into())]).replace(' ', ""))
     {
@@ -106,14 +106,15 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     runs.extend(screen.twin_diagram.iter().map(|twin| (twin, &screen.twin_overview)));
 
     let mut missing = Vec::new();
-    for ((diagram, overview), stage) in runs.into_iter().zip(&layout.stages) {
+    for ((diagram, overview), stage) in runs.into_iter().zip(&layout.diagrams) {
         let whole = lines(buffer, Area { row: layout.area.row, rows: layout.area.rows, ..stage.area });
         missing.extend(missing_in(&whole.concat(), shared_parts(diagram, &overview.table, catalog)));
 
         let below_network = &whole[usize::from(stage.area.row + stage.area.rows - layout.area.row)..];
         for card in &diagram.cards {
-            let seat = stage.seats.iter().find(|(node, _)| *node == card.id);
-            let mut text = seat.map(|(_, seat)| lines(buffer, *seat).concat()).unwrap_or_default();
+            let card_area = stage.card_areas.iter().find(|(node, _)| *node == card.id);
+            let mut text =
+                card_area.map(|(_, card_area)| lines(buffer, *card_area).concat()).unwrap_or_default();
             let is_own = |row: &&String| {
                 row.trim_start_matches(|ch: char| !ch.is_alphanumeric()).starts_with(card.id.name())
             };
@@ -123,7 +124,7 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
             missing.extend(parts.iter().map(|part| format!("{}: {part}", card.id)));
         }
 
-        if stage.seats.iter().any(|(_, seat)| seat.rows < 3) {
+        if stage.card_areas.iter().any(|(_, card_area)| card_area.rows < 3) {
             missing.push("the frames of the cards".into());
         }
 
@@ -142,12 +143,12 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
 fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let layout = &screen.cached_layout.as_ref().unwrap().layout;
     let picture = lines(buffer, layout.area);
-    let text = lines(buffer, layout.words).concat().to_lowercase();
+    let text = lines(buffer, layout.text).concat().to_lowercase();
 
     let has = |marks: &[char]| picture.iter().any(|row| row.contains(marks));
     let parts = [
         (["topline", "最上面一行"], picture.first().is_some_and(|row| row.contains('▸'))),
-        (["thetable", "表格"], layout.stages.iter().any(|stage| stage.form == Form::Rows)),
+        (["thetable", "表格"], layout.diagrams.iter().any(|stage| stage.form == Form::Rows)),
         (["clientrow", "“客户端”"], false),
         (["thearrows", "箭头"], has(&['●'])),
         (["checkmark", "对勾"], has(&['✓'])),
@@ -161,7 +162,7 @@ fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
 fn faults_of(id: &str, size: (u16, u16)) -> Vec<String> {
     let mut faults = Vec::new();
     for language in Language::all() {
-        let mut state = learn(id, 0, "", language);
+        let mut state = lesson_after(id, 0, "", language);
         state.size = size;
         loop {
             let buffer = render(&mut state);

@@ -2,7 +2,7 @@
 
 use crate::common::tier::{in_parallel, sample};
 use crate::screen::app::touch::{panel, tap};
-use crate::screen::course::lesson::learn;
+use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::driver::press;
 use synod::i18n::Language;
@@ -34,11 +34,11 @@ fn in_every_exercise_and_mission_only_enter_plays_the_solution() {
             // At the start, under way, and after a win.
             let played_lines: &[usize] = if lesson.is_mission(index) { &[0] } else { &[0, 1, usize::MAX] };
             for &count in played_lines {
-                let mut state = learn(&card.id, index, "", Language::En);
+                let mut state = lesson_after(&card.id, index, "", Language::En);
                 let screen = state.screens.lesson_mut().unwrap();
-                for command in task.lines().take(count) {
+                for command in task.commands().take(count) {
                     if !screen.is_reached() {
-                        screen.runner.act(&command.line.to_string(), &mut |_| {}).unwrap();
+                        screen.runner.act(&command.command.to_string(), &mut |_| {}).unwrap();
                     }
                 }
                 refresh(screen);
@@ -46,7 +46,7 @@ fn in_every_exercise_and_mission_only_enter_plays_the_solution() {
                 let text = ask_for_every_hint(&mut state);
                 assert!(text.contains(OFFER) && text.contains("enter watch the solution"), "{text}");
                 press(&mut state, "enter");
-                assert_eq!(page(&state).page(), Page::Film(0), "{text}");
+                assert_eq!(page(&state).page(), Page::Animation(0), "{text}");
             }
         }
     });
@@ -69,7 +69,7 @@ fn any_other_key_ends_the_offer_and_enter_delivers_again() {
         assert!(after(&mut state, "H H H").contains(OFFER));
         assert!(!after(&mut state, keys).contains("watch the solution"), "{keys}");
         press(&mut state, "enter");
-        assert_eq!((page(&state).page(), moves(&state)), (Page::Turn, 1), "{keys}");
+        assert_eq!((page(&state).page(), moves(&state)), (Page::Exercise, 1), "{keys}");
     }
 }
 
@@ -78,7 +78,7 @@ fn on_a_phone_another_button_accepts() {
     let mut state = open("quorum", "witness");
     assert!(panel(&state).button("solution").is_none());
     tap(&mut state, &["hint"; 4]);
-    assert_eq!(page(&state).page(), Page::Turn);
+    assert_eq!(page(&state).page(), Page::Exercise);
     tap(&mut state, &["solution"]);
-    assert_eq!(page(&state).page(), Page::Film(0));
+    assert_eq!(page(&state).page(), Page::Animation(0));
 }

@@ -2,11 +2,11 @@
 
 use crate::screen::course::true_labels::visit;
 use crate::screen::driver::press;
-use crate::screen::harness::{NARROW, assert_shows, home_lab, words};
+use crate::screen::harness::{NARROW, assert_shows, home_lab, screen_prose};
 use synod::i18n::Language;
 
 fn page(place: &str, keys: &str) -> String {
-    words(&mut visit(place, keys, Language::En), NARROW)
+    screen_prose(&mut visit(place, keys, Language::En), NARROW)
 }
 
 #[test]

@@ -5,7 +5,7 @@
 use crate::common::options::acceptors;
 use crate::screen::course::lesson::home;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, assert_shows, home_lab, shown};
+use crate::screen::harness::{App, NARROW, assert_shows, home_lab, narrow_screen};
 use crate::screen::picture::overview::voter_sets;
 use crate::screen::picture::whole::played;
 use std::sync::Arc;
@@ -50,11 +50,11 @@ fn facts(app: &State) -> Option<Arc<Facts>> {
 /// Replays the run up to the state on the screen.
 fn steps(app: &State) -> Vec<Step> {
     let run = match app.screens.lab() {
-        Some(lab) => lab.session.past(lab.session.history().cursor()),
-        None => app.screens.lesson().unwrap().runner.past(),
+        Some(lab) => lab.session.copy_until(lab.session.history().cursor()),
+        None => app.screens.lesson().unwrap().runner.copy_of_run(),
     };
     let history = run.history();
-    let mut cluster = history.start();
+    let mut cluster = history.initial_cluster();
     let moments = history.path(history.cursor()).into_iter().filter_map(|id| history.moment(id));
     moments.map(|moment| cluster.apply(&moment.event, moment.time).unwrap()).collect()
 }
@@ -62,7 +62,7 @@ fn steps(app: &State) -> Vec<Step> {
 fn is_shown(text: &UiText, app: &State, screen: &str) -> bool {
     let catalog = app.catalog();
     let keys = [text.key.to_string(), format!("{}-short", text.key)];
-    keys.iter().any(|key| catalog.has(key) && screen.contains(&catalog.fill(key, &text.values)))
+    keys.iter().any(|key| catalog.has(key) && screen.contains(&catalog.fill(key, &text.arguments)))
 }
 
 /// The tiles of the table of ballots whose texts are on the screen.
@@ -75,9 +75,9 @@ fn replies<'a>(app: &'a State, screen: &str) -> Vec<(Ballot, NodeId, &'a Tile)> 
 
     let mut replies = Vec::new();
     for column in &table.grid.columns {
-        let Some(band) = &column.band else { continue };
+        let Some(ballot_summary) = &column.ballot_summary else { continue };
         let tiles = table.rows.iter().zip(&column.tiles);
-        replies.extend(tiles.filter_map(|(row, tile)| Some((band.ballot, row.id, tile.as_ref()?))));
+        replies.extend(tiles.filter_map(|(row, tile)| Some((ballot_summary.ballot, row.id, tile.as_ref()?))));
     }
     replies.retain(|(.., tile)| is_shown(&tile.text, app, screen));
     replies
@@ -92,7 +92,7 @@ pub fn fate_of_promise(
     now: &Facts,
 ) -> Option<&'static str> {
     let is_promise = |message: &dyn AnyEnvelope| {
-        message.kind().line == "promise"
+        message.kind().script_name == "promise"
             && message.from() == acceptor
             && message.field("ballot") == Some(ballot.into())
     };
@@ -102,16 +102,16 @@ pub fn fate_of_promise(
     let arrivals: Vec<_> = steps
         .iter()
         .filter(|step| {
-            matches!(step.event, Event::Deliver(_)) && step.letter.as_deref().is_some_and(is_promise)
+            matches!(step.event, Event::Deliver(_)) && step.message.as_deref().is_some_and(is_promise)
         })
-        .filter_map(|step| step.change.as_ref())
+        .filter_map(|step| step.before_and_after.as_ref())
         .collect();
 
     Some(if arrivals.iter().any(|(before, after)| !counts(before) && counts(after)) {
         ""
     } else if !arrivals.is_empty() {
         "-late"
-    } else if now.messages.iter().any(|flight| is_promise(&*flight.letter)) {
+    } else if now.messages.iter().any(|flight| is_promise(&*flight.message)) {
         "-in-flight"
     } else {
         "-lost"
@@ -139,15 +139,15 @@ fn ignored_report(app: &State, screen: &str) -> Option<String> {
     reports.retain(|(.., tile)| tile.text.key == "table.reported");
     reports.first()?;
     let steps = steps(app);
-    if facts(app)?.config.secret
-        || steps.iter().flat_map(|step| &step.reasons).any(|reason| reason.broken.is_some())
+    if facts(app)?.config.hides_bugs
+        || steps.iter().flat_map(|step| &step.reasons).any(|reason| reason.bug.is_some())
     {
         return None;
     }
 
     let sent = |kind: &'static str, ballot: Ballot| {
         let all = steps.iter().flat_map(|step| &step.sent);
-        all.filter(move |sent| sent.kind().line == kind && sent.field("ballot") == Some(ballot.into()))
+        all.filter(move |sent| sent.kind().script_name == kind && sent.field("ballot") == Some(ballot.into()))
     };
     reports.iter().find_map(|&(ballot, ..)| {
         let proposed = sent("propose", ballot).next()?.field("value")?;
@@ -170,18 +170,18 @@ fn labeled_request<'a>(node: NodeId, app: &State, facts: &'a Facts) -> Option<&'
         return facts.clients.get(number - 1);
     }
     let label = app.screens.lesson()?.diagram.clients.iter().find(|client| client.node == node)?;
-    let mut requests = facts.clients.newest().map(|(_, request)| request);
+    let mut requests = facts.clients.newest_first().map(|(_, request)| request);
     requests.find(|request| request.node == node && show::request(request) == label.command)
 }
 
 fn outdated_client(app: &State, screen: &str) -> Option<String> {
     let facts = facts(app).filter(|facts| facts.clients.len() > 1 && screen.contains(['▾', '▼']))?;
     steps(app).iter().find_map(|step| {
-        let (Event::Request(node, _) | Event::Read(node, ..) | Event::Again(_, node)) = step.event else {
+        let (Event::Request(node, _) | Event::Read(node, ..) | Event::Retry(_, node)) = step.event else {
             return None;
         };
         let labeled = labeled_request(node, app, &facts)?;
-        let is_outdated = labeled.reply()?.when.step < step.number;
+        let is_outdated = labeled.reply()?.received_at.step < step.number;
         is_outdated
             .then(|| format!("{node} shows {}, which was answered before `{}`", labeled.command, step.event))
     })
@@ -200,7 +200,9 @@ fn true_shares(facts: &Facts) -> Vec<(usize, usize)> {
         let running = || facts.nodes.iter().filter(|other| other.up && is_linked(other.id));
         if running().all(|other| voters_of(other) == voters_of(node)) {
             let side: NodeSet = running().map(|other| other.id).collect();
-            shares.extend(voters_of(node).into_iter().map(|voters| (side.among(voters).len(), voters.len())));
+            shares.extend(
+                voters_of(node).into_iter().map(|voters| (side.intersection(voters).len(), voters.len())),
+            );
         }
     }
     shares
@@ -224,8 +226,8 @@ fn miscounted_side(app: &State, screen: &str) -> Option<String> {
 fn note_on_replaced_check(app: &State, screen: &str) -> Option<String> {
     let facts = facts(app).filter(|facts| facts.twin.is_none())?;
     // A secret bug may be any of them.
-    let is_replaced =
-        facts.config.secret || facts.broken.iter().any(|bug| LOG_COMPARISON_BUGS.contains(&bug.name));
+    let is_replaced = facts.config.hides_bugs
+        || facts.injected_bugs.iter().any(|bug| LOG_COMPARISON_BUGS.contains(&bug.name));
     let keys = ["observed.denies", "observed.denies-term", "observed.denies-length", "observed.denies-empty"];
     let mut notes =
         facts.nodes.iter().flat_map(|node| keys.map(|key| UiText::plain(key).with("node", node.id)));
@@ -253,7 +255,7 @@ fn unnamed_learned_value(app: &State, screen: &str) -> Option<String> {
 }
 
 fn faults(app: &mut App) -> Vec<String> {
-    let screen = shown(app);
+    let screen = narrow_screen(app);
     let found = CHECKS.iter().filter_map(|(rule, check)| Some((rule, check(app, &screen)?)));
     found.map(|(rule, fault)| format!("{rule}: {fault}\n{screen}")).collect()
 }
@@ -344,5 +346,5 @@ fn a_rejection_in_the_lab_uncovers_no_answered_request() {
         press(&mut app, &format!("`:{command}` enter"));
         assert_eq!(faults(&mut app), [""; 0]);
     }
-    assert!(!shown(&mut app).contains("confirmed"));
+    assert!(!narrow_screen(&mut app).contains("confirmed"));
 }

@@ -109,11 +109,11 @@ contexts! {
     Kind::Lesson(Page::Text) =>
         (Pages, "", "@quorum/guarantees")
         (List, "", "@quorum/rooms ↓"),
-    Kind::Lesson(Page::Film(_)) =>
+    Kind::Lesson(Page::Animation(_)) =>
         (Pages, "", "@quorum/petty")
         (Pages, "", "@quorum/petty space")
         (Pages, "@paxos-duel/nearly space", "w"),
-    Kind::Lesson(Page::Turn) =>
+    Kind::Lesson(Page::Exercise) =>
         (Kills, "", "@golf-two-leaders t")
         (Kills, "@golf-two-leaders t", "i")
         (Pages, "", "@paxos-duel/duel"),
@@ -132,15 +132,15 @@ contexts! {
     Kind::Tradeoffs(Some(TradeoffMenu::Settings)) => (Menu, TRADEOFF, "o"),
     Kind::Tradeoffs(Some(TradeoffMenu::Values(_))) => (Menu, "↓*4 enter enter o ↓", "enter"),
     Kind::Tradeoffs(Some(TradeoffMenu::Seeds)) => (Menu, "↓*4 enter enter o end", "enter"),
-    Kind::Lab(Pane::Next) =>
+    Kind::Lab(Pane::InFlight) =>
         (Kills, "↓", "enter")
         (Kills, LAB, "i")
         (Kills, LAB, "s")
         (Kills, "@paxos-duel/duel", "space → →")
         (Kills, "@golf-two-leaders t", "tab"),
-    Kind::Lab(Pane::Now) => (Kills, LAB, "tab"),
-    Kind::Lab(Pane::Servers) => (Kills, LAB, "tab tab"),
-    Kind::Lab(Pane::Time) => (Kills, "↓ ↓ enter → → u k v [Timeline]", "tab*3"),
+    Kind::Lab(Pane::Explanation) => (Kills, LAB, "tab"),
+    Kind::Lab(Pane::Nodes) => (Kills, LAB, "tab tab"),
+    Kind::Lab(Pane::Timeline) => (Kills, "↓ ↓ enter → → u k v [Timeline]", "tab*3"),
     Kind::Lab(Pane::Inspector) => (Kills, "↓ ↓ enter → → i", "tab"),
     Kind::Lab(Pane::Algorithm) => (Kills, LAB, "a"),
     Kind::Lab(Pane::Guarantees) => (Kills, LAB, "v [Guarantees]"),

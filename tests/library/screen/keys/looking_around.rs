@@ -206,7 +206,7 @@ fn a_look_at_the_bugs_of_the_other_protocol_keeps_the_run() {
 }
 
 fn exercise_run(state: &State) -> String {
-    page(state).runner.turn().unwrap().run.path_lines().join("\n")
+    page(state).runner.learner_run().unwrap().run.path_commands().join("\n")
 }
 
 #[test]

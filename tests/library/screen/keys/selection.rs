@@ -1,7 +1,7 @@
 //! `→` obeys the selected message, and `↑` and `↓` follow the order in which the messages are drawn.
 
 use super::contexts::{after, play};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::course::lost_task::page;
 use crate::screen::driver::{press, press_without_frames};
@@ -9,7 +9,7 @@ use crate::screen::harness::{App, NARROW, home_lab, lab, render};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use synod::i18n::Language;
 use synod::model::{Event, MessageId};
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update};
 use synod::tui::lab::mission::Stage;
 use synod::tui::lab::pane::Target;
@@ -22,7 +22,7 @@ fn select(app: &mut App, from: u8, to: u8) -> MessageId {
     for _ in 0..40 {
         press_without_frames(app, "↓");
         if let Some(Target::Message(id)) = lab(app).selection.event {
-            let message = &lab(app).in_flight(id).unwrap().letter;
+            let message = &lab(app).in_flight(id).unwrap().message;
             if (message.from().number(), message.to().number()) == (from, to) {
                 return id;
             }
@@ -41,13 +41,13 @@ fn phase(state: &mut State) -> Vec<Event> {
 }
 
 fn sent_by(app: &App, node: u8) -> Vec<MessageId> {
-    let messages = lab(app).facts.messages.iter().map(|flight| &flight.letter);
+    let messages = lab(app).facts.messages.iter().map(|flight| &flight.message);
     messages.filter(|message| message.from().number() == node).map(|message| message.id()).collect()
 }
 
 fn sorted_messages(events: &[Event]) -> Vec<MessageId> {
     let mut messages: Vec<MessageId> =
-        events.iter().filter_map(Event::on_message).map(|(_, id)| id).collect();
+        events.iter().filter_map(Event::message_action).map(|(_, id)| id).collect();
     messages.sort();
     messages
 }
@@ -84,7 +84,7 @@ fn the_selection_that_space_leaves_is_obeyed() {
 fn a_click_selects_as_the_arrows_do() {
     let mut app = home_lab("raft", RIVALS);
     let wanted = *sent_by(&app, 2).last().unwrap();
-    let selects_it = |command: &UiCommand| matches!(command, UiCommand::Action(Action::Select(_, Some(Target::Message(id)))) if *id == wanted);
+    let selects_it = |command: &UiCommand| matches!(command, UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(id)))) if *id == wanted);
     let (area, _) =
         app.hit_map.regions.iter().rfind(|(_, command)| command.as_ref().is_some_and(selects_it)).unwrap();
 
@@ -103,7 +103,7 @@ fn a_partition_and_a_loss_affect_the_selected_broadcast() {
 
     let mut app = home_lab("raft", &format!("`:loss 90%` enter {RIVALS}"));
     select(&mut app, 2, 3);
-    let is_lost = |id: &MessageId| lab(&app).session.present().will_lose(*id);
+    let is_lost = |id: &MessageId| lab(&app).session.cluster().will_lose(*id);
     let lost: Vec<MessageId> = sent_by(&app, 2).into_iter().filter(is_lost).collect();
     let mut events = phase(&mut app);
     events.retain(|event| matches!(event, Event::Drop(_)));
@@ -141,7 +141,8 @@ fn a_timer_and_a_story_keep_the_usual_phase() {
 #[test]
 fn the_duel_is_not_lost_by_selecting_the_rival() {
     let mut state = after("@paxos-duel/duel space → → 3 c enter", Language::En);
-    let kind = |state: &State| state.screens.lab().unwrap().selected_message().unwrap().letter.kind().line;
+    let kind =
+        |state: &State| state.screens.lab().unwrap().selected_message().unwrap().message.kind().script_name;
     while kind(&state) != "prepare" {
         play(&mut state, "↓");
     }
@@ -155,7 +156,7 @@ fn visited_rows(state: &mut State) -> Option<Vec<u16>> {
     render(state);
     let regions = state.hit_map.regions.clone();
     let row_of = |target: Target| {
-        let selects_it = |command: &UiCommand| matches!(command, UiCommand::Action(Action::Select(_, Some(it))) if *it == target);
+        let selects_it = |command: &UiCommand| matches!(command, UiCommand::LabCommand(LabCommand::Select(_, Some(it))) if *it == target);
         regions.iter().find(|(_, command)| command.as_ref().is_some_and(selects_it)).map(|(area, _)| area.row)
     };
 
@@ -183,7 +184,7 @@ fn the_arrows_visit_the_rows_from_top_to_bottom() {
 
     let mut shared_rows = 0;
     for seed in 0..by_tier(4, 200) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let mut keys = String::from("→");
         let mut app = home_lab(random.one_of(&["raft", "paxos", "multi-paxos"]), &keys);
         app.size = random.one_of(&[NARROW, (120, 30)]);
@@ -211,6 +212,6 @@ fn after_skipping_a_message_an_exercise_selects_what_the_delivery_caused() {
     assert_eq!((reply.from, reply.to), (delivered.to, delivered.from));
 
     let state = after("@paxos-adopt/ask-others ↓ tab space", Language::En);
-    let reply = &state.screens.lab().unwrap().selected_message().unwrap().letter;
-    assert_eq!(reply.kind().line, "promise");
+    let reply = &state.screens.lab().unwrap().selected_message().unwrap().message;
+    assert_eq!(reply.kind().script_name, "promise");
 }

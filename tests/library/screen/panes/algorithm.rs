@@ -30,7 +30,7 @@ fn row(app: &mut App, text: &str) -> String {
 }
 
 fn injected(app: &App) -> Vec<&'static str> {
-    lab(app).facts.broken.iter().map(|bug| bug.name).collect()
+    lab(app).facts.injected_bugs.iter().map(|bug| bug.name).collect()
 }
 
 fn play_to_the_end(app: &mut App) {
@@ -135,25 +135,25 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     assert!(lab(&app).clock.playing && lab(&app).panes.side().is_none());
     press(&mut app, "p");
     play_to_the_end(&mut app);
-    assert!(!lab(&app).facts.ledger.violations.is_empty());
+    assert!(!lab(&app).facts.safety.violations.is_empty());
     assert!(lab(&app).session.script().contains("fire n1 election"), "the earlier run is kept");
 }
 
 #[test]
 fn the_search_stops_with_its_pane_or_at_its_time_limit_and_then_the_lab_is_idle() {
     let mut app = open("raft", &["break vote-once"], "a");
-    app.pass(Duration::ZERO);
+    app.tick(Duration::ZERO);
     assert!(app.wake_in().is_some() && screen(&mut app, NORMAL).contains("searching"));
     press(&mut app, "a");
-    app.pass(Duration::ZERO);
+    app.tick(Duration::ZERO);
     assert!(app.wake_in().is_none());
     press(&mut app, "a");
-    app.pass(Duration::ZERO);
+    app.tick(Duration::ZERO);
     while screen(&mut app, NORMAL).contains(" 0 runs") {
-        app.pass(Duration::ZERO);
+        app.tick(Duration::ZERO);
     }
-    app.pass(Duration::from_secs(31));
-    assert!(app.wake_in().is_none() && !app.pass(Duration::from_secs(1)));
+    app.tick(Duration::from_secs(31));
+    assert!(app.wake_in().is_none() && !app.tick(Duration::from_secs(1)));
     assert!(row(&mut app, "Safety  ").contains("no violation found in"));
 }
 
@@ -164,7 +164,7 @@ fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
     wait_for_failing_run(&mut app, "Unsafe: another run");
     press(&mut app, "enter p");
     play_to_the_end(&mut app);
-    assert!(lab(&app).facts.ledger.violations.iter().any(|violation| violation.guarantee == "agreement"));
+    assert!(lab(&app).facts.safety.violations.iter().any(|violation| violation.guarantee == "agreement"));
     press(&mut app, "`/violated|length > 0` enter");
     assert!(lab(&app).search_task().is_some());
 }
@@ -172,7 +172,7 @@ fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
 #[test]
 fn a_secret_bug_is_not_given_away() {
     let mut setup = session("raft", &["vote-for-all"], &[]).setup().clone();
-    setup.config.secret = true;
+    setup.config.hides_bugs = true;
     let mut app = app(synod::session::Session::new(setup).unwrap(), Language::En);
     press(&mut app, "`:fire n1 election` enter `:fire n2 election` enter `:deliver n1>n2 vote` enter a");
     let seen = screen(&mut app, NORMAL);

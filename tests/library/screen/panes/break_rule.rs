@@ -5,8 +5,8 @@ use crate::common::tier::sample;
 use crate::screen::app::touch::{open, panel, picture, tap, text};
 use crate::screen::driver::{labels, menu, press};
 use crate::screen::harness::{
-    App, NARROW, WIDE, assert_shows, home_lab, lab, look_at, pass_quarters, screen, wait_for_failing_run,
-    words,
+    App, NARROW, WIDE, assert_shows, assert_text_snapshot, home_lab, lab, pass_quarters, screen,
+    screen_prose, wait_for_failing_run,
 };
 use crate::screen::picture::busy_map::layout;
 use ratatui::layout::Rect;
@@ -25,7 +25,7 @@ fn two_keys_find_a_violation() {
     while lab(&app).session.history().has_future() {
         press(&mut app, "→");
     }
-    assert!(!lab(&app).facts.ledger.violations.is_empty());
+    assert!(!lab(&app).facts.safety.violations.is_empty());
 }
 
 /// Plays until the run pauses.
@@ -62,7 +62,7 @@ fn the_menu_the_failure_and_the_replay_match_their_snapshots() {
             play_on(&mut app);
             pictures.push(screen(&mut app, NARROW));
         }
-        look_at(&format!("failure-{name}"), &pictures.join("\n\n"));
+        assert_text_snapshot(&format!("failure-{name}"), &pictures.join("\n\n"));
     }
 }
 
@@ -86,11 +86,11 @@ fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_ne
 fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
     let from_home = |keys| from_home(Language::En, keys);
     for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
-        assert!(lab(&app).story().is_none() && lab(&app).facts.broken.len() == 1);
+        assert!(lab(&app).story().is_none() && lab(&app).facts.injected_bugs.len() == 1);
         press(&mut app, "b t");
         assert_shows(&mut app, "g watch it fail enter fix it");
         press(&mut app, "enter");
-        assert!(lab(&app).facts.broken.is_empty());
+        assert!(lab(&app).facts.injected_bugs.is_empty());
     }
 }
 
@@ -111,7 +111,7 @@ fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
 fn on_a_phone_the_list_from_the_home_screen_has_a_button_that_injects() {
     let mut app = from_home(Language::En, "");
     tap(&mut app, &["try"]);
-    assert!(lab(&app).story().is_none() && lab(&app).facts.broken.len() == 1);
+    assert!(lab(&app).story().is_none() && lab(&app).facts.injected_bugs.len() == 1);
 }
 
 /// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
@@ -120,10 +120,10 @@ fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
     play_on(app);
     let story = lab(app).story().expect(name);
     let guarantee = story.subject.guarantee.expect(name);
-    let marked = lab(app).session.history().last().unwrap();
+    let marked = lab(app).session.history().last_step().unwrap();
     assert_eq!(Some(marked.number), story.marked_step, "{name}");
-    assert!(marked.reasons.iter().any(|reason| reason.broken == Some(featured.bug)), "{name}");
-    assert_eq!(lab(app).facts.broken, [featured.bug]);
+    assert!(marked.reasons.iter().any(|reason| reason.bug == Some(featured.bug)), "{name}");
+    assert_eq!(lab(app).facts.injected_bugs, [featured.bug]);
 
     if lab(app).session.history().has_future() {
         play_on(app);
@@ -139,7 +139,7 @@ fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
 
     play_on(app);
     assert!(!lab(app).session.history().has_future(), "{name}");
-    assert!(lab(app).facts.broken.is_empty() && lab(app).facts.ledger.violations.is_empty(), "{name}");
+    assert!(lab(app).facts.injected_bugs.is_empty() && lab(app).facts.safety.violations.is_empty(), "{name}");
     check_picture(app, " rule ") && failure_fits
 }
 
@@ -274,7 +274,10 @@ fn after_a_story_a_bug_is_tried_in_the_own_run() {
     assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));
     press(&mut app, "t");
     let facts = &lab(&app).facts;
-    assert_eq!((facts.nodes.len(), facts.broken.len(), facts.broken[0].name), (5, 1, "forget-vote"));
+    assert_eq!(
+        (facts.nodes.len(), facts.injected_bugs.len(), facts.injected_bugs[0].name),
+        (5, 1, "forget-vote")
+    );
 }
 
 #[test]
@@ -282,16 +285,16 @@ fn other_bugs_several_bugs_and_other_options_get_their_story_from_the_search() {
     let ways = ["`:break lead-at-once` enter g", "b 1 b 2 g", "`:cluster option=leader_noop=on` enter b g"];
     for keys in sample(ways, 3) {
         let mut app = home_lab("raft", keys);
-        assert!(words(&mut app, WIDE).contains("Searching for a failing run"));
+        assert!(screen_prose(&mut app, WIDE).contains("Searching for a failing run"));
         while !lab(&app).clock.playing {
             assert!(app.wake_in().is_some());
-            app.pass(Duration::ZERO);
+            app.tick(Duration::ZERO);
         }
         press(&mut app, "p");
         play_to_the_end(&mut app);
         check_picture(&mut app, " bug ");
         play_on(&mut app);
-        assert!(words(&mut app, WIDE).contains("Without the bug, the same moves do not violate"));
+        assert!(screen_prose(&mut app, WIDE).contains("Without the bug, the same moves do not violate"));
     }
 }
 
@@ -301,7 +304,7 @@ fn a_script_that_ends_in_a_violation_opens_as_a_story() {
     let mut app = App(open(&format!("lab={}", script.replace(';', "\n")), Language::En));
     check_picture(&mut app, " bug ");
     play_on(&mut app);
-    assert!(words(&mut app, WIDE).contains("do not violate One vote per term"));
+    assert!(screen_prose(&mut app, WIDE).contains("do not violate One vote per term"));
 }
 
 #[test]
@@ -310,7 +313,7 @@ fn a_run_of_what_if_opens_under_the_guarantee_that_its_report_names() {
     let script = "cluster raft nodes=3 break=no-up-to-date;isolate n1;timeout n3;settle;write n3 x=1;settle;heal;\
                   timeout n1;settle;timeout n1;deliver n1>n2 vote;deliver n2>n1";
     let mut app = App(open(&format!("lab={}", script.replace(';', "\n")), Language::En));
-    let shown = words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, WIDE);
     assert!(shown.contains("VIOLATED: Leader Completeness") && !shown.contains("Durability"), "{shown}");
 }
 
@@ -320,13 +323,13 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
         home_lab("raft", "N [number of nodes] [3 nodes] b 1 `/'one_vote_per_term' in violated` enter");
     while !lab(&app).search_task().unwrap().has_found() {
         assert!(app.wake_in().is_some());
-        app.pass(Duration::ZERO);
+        app.tick(Duration::ZERO);
     }
     press(&mut app, "enter");
     play_to_the_end(&mut app);
     check_picture(&mut app, " bug ");
     play_on(&mut app);
-    assert!(words(&mut app, WIDE).contains("do not violate One vote per term"));
+    assert!(screen_prose(&mut app, WIDE).contains("do not violate One vote per term"));
     press(&mut app, "u");
     assert!(lab(&app).story().is_none() && lab(&app).facts.step == 1);
 }
@@ -359,7 +362,7 @@ fn two_runs_are_compared_by_their_trails() {
 fn the_menu_of_a_line_quotes_the_line() {
     let mut app = home_lab("raft", "a b enter");
     assert!(
-        words(&mut app, (160, 45)).contains("“if my (last term, length) is"),
+        screen_prose(&mut app, (160, 45)).contains("“if my (last term, length) is"),
         "{}",
         screen(&mut app, (160, 45))
     );
@@ -392,7 +395,7 @@ fn a_quick_g_waits_for_the_shrunk_run() {
     let mut app = home_lab("raft", "<elect-leader> b / `late-vote` enter g");
     while !lab(&app).clock.playing {
         assert!(app.wake_in().is_some(), "the search has found nothing");
-        app.pass(std::time::Duration::ZERO);
+        app.tick(std::time::Duration::ZERO);
     }
     let steps = lab(&app).session.history().len();
     assert!(steps < 20, "{steps}");

@@ -1,10 +1,11 @@
 //! Two protocols, or two values of an option, under the user's requests and faults.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{
-    App, NARROW, assert_shows, home_lab, lab, look, pass_quarters, screen, shown, words,
+    App, NARROW, assert_screen_snapshot, assert_shows, home_lab, lab, narrow_screen, pass_quarters, screen,
+    screen_prose,
 };
 use synod::model::{Facts, NodeId};
 use synod::session::compare::Variation;
@@ -21,7 +22,7 @@ fn leader(facts: &Facts) -> NodeId {
 }
 
 fn is_last_write_confirmed(facts: &Facts) -> bool {
-    facts.clients.newest().next().unwrap().1.reply().is_some()
+    facts.clients.newest_first().next().unwrap().1.reply().is_some()
 }
 
 /// Raft without an option and with it after these keys, once with each as the user's run.
@@ -48,14 +49,14 @@ fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
     assert_shows(&mut app, "and forced timeouts are copied");
     press(&mut app, "<elect-leader> <commit-write> → k <elect-leader>");
     assert_eq!(leader(&twin(&app)), leader(&lab(&app).facts));
-    look("protocols", &app, NARROW);
+    assert_screen_snapshot("protocols", &app, NARROW);
 
     press(&mut app, "<commit-write> r →*4 x [in the minority] c enter →*6 <commit-write> x [Heal] →*6");
     assert!(is_last_write_confirmed(&twin(&app)));
-    look("protocols", &app, (120, 30));
+    assert_screen_snapshot("protocols", &app, (120, 30));
     press(&mut app, "L");
-    look("protocols", &app, NARROW);
-    look("protocols", &app, (40, 12));
+    assert_screen_snapshot("protocols", &app, NARROW);
+    assert_screen_snapshot("protocols", &app, (40, 12));
 }
 
 #[test]
@@ -81,7 +82,7 @@ fn the_comparison_outlasts_other_views_and_starting_over_but_not_esc() {
     }
     assert_eq!(twin(&app).nodes.len(), 3);
     press(&mut app, "esc");
-    assert!(!shown(&mut app).contains("Multi-Paxos"));
+    assert!(!narrow_screen(&mut app).contains("Multi-Paxos"));
 }
 
 #[test]
@@ -115,7 +116,7 @@ fn multi_paxos_with_elections_can_be_the_users_side() {
         home_lab("multi-paxos", "N [Options] [elections=on] v [Compare runs] [Raft] →*4 c enter →*3");
     press(&mut app, "k 3 t →*3 c enter →*3");
     assert_eq!([leader(&lab(&app).facts).number(), leader(&twin(&app)).number()], [3, 3]);
-    assert!(is_last_write_confirmed(&twin(&app)) && !shown(&mut app).contains("without elections"));
+    assert!(is_last_write_confirmed(&twin(&app)) && !narrow_screen(&mut app).contains("without elections"));
 }
 
 #[test]
@@ -125,7 +126,10 @@ fn a_script_in_which_no_time_passes_is_followed_too() {
     press(&mut app, "enter");
     for other in ["Multi-Paxos", "PreVote"] {
         press(&mut app, &format!("v [Compare runs] [{other}]"));
-        assert_eq!(twin(&app).clients.newest().filter(|(_, request)| request.reply().is_some()).count(), 8);
+        assert_eq!(
+            twin(&app).clients.newest_first().filter(|(_, request)| request.reply().is_some()).count(),
+            8
+        );
         assert!(!screen(&mut app, NARROW).contains("not shown"));
     }
 }
@@ -134,7 +138,7 @@ fn a_script_in_which_no_time_passes_is_followed_too() {
 fn a_returning_node_deposes_the_leader_only_without_prevote() {
     for [without, with] in without_and_with("prevote=on", "PreVote", "→*6 2 x [Isolate] →*3 x [Heal] →*8")
     {
-        assert!(without.clients.service.leaderships().next().unwrap().until.is_some());
+        assert!(without.clients.availability.leaderships().next().unwrap().end_ms.is_some());
         assert!(with.nodes.iter().all(|node| node.epoch == 1) && with.newest_leader().is_some());
     }
 }
@@ -151,7 +155,7 @@ fn equal_timeouts_split_the_first_vote() {
     for [random, equal] in without_and_with("timeouts=equal", "timeouts", "→*5") {
         assert_eq!(random.newest_leader().unwrap().epoch, 1);
         assert!(equal.nodes.iter().all(|node| node.epoch > 1));
-        assert!(equal.clients.service.leaderships().all(|leadership| leadership.term > 1));
+        assert!(equal.clients.availability.leaderships().all(|leadership| leadership.term > 1));
     }
 }
 
@@ -174,12 +178,12 @@ const MOVES: [&str; 14] = [
 
 /// Makes random moves, repairs everything, and writes.
 fn play_with_faults(protocol: &str, other: &str, seed: u64) {
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut app = home_lab(protocol, "");
     let mut keys = format!("`:cluster seed={seed}` enter v [Compare runs] [{other}] →*4");
     press_without_frames(&mut app, &keys);
 
-    let state = |twin: &Comparison| (twin.history().present().fingerprint(), twin.facts().time);
+    let state = |twin: &Comparison| (twin.history().cluster().fingerprint(), twin.facts().time);
     let mut seen = Vec::new();
     for _ in 0..16 {
         let next = format!(" {} {}", 1 + random.below(5), random.one_of(&MOVES));
@@ -193,14 +197,14 @@ fn play_with_faults(protocol: &str, other: &str, seed: u64) {
         pass_quarters(&mut app, 1);
     }
     press_without_frames(&mut app, "c enter →*10");
-    assert!(twin(&app).ledger.violations.is_empty(), "{protocol}: {keys}");
+    assert!(twin(&app).safety.violations.is_empty(), "{protocol}: {keys}");
     assert!(is_last_write_confirmed(&twin(&app)) || other == "timeouts", "{protocol}: {keys}");
 
     // A jump, and a comparison that begins only at that step, give the twin that the keys gave.
     let session: &mut Session = &mut app.screens.lab_mut().unwrap().session;
     for (moment, expected) in seen {
         session.read(&format!("goto {moment}"), &mut |_| {}).unwrap();
-        let mut past = session.past(moment);
+        let mut past = session.copy_until(moment);
         past.compare(Some(session.twin().unwrap().other().clone())).unwrap();
         assert_eq!(
             [state(session.twin().unwrap()), state(past.twin().unwrap())],
@@ -228,9 +232,9 @@ fn under_random_faults_the_twin_is_safe_recovers_and_depends_only_on_the_step() 
 #[test]
 fn a_request_before_the_first_election_is_rejected_on_both_sides() {
     let mut app = home_lab("raft", &format!("{OPEN} c enter →"));
-    assert!(!shown(&mut app).contains("bar under a card"));
+    assert!(!narrow_screen(&mut app).contains("bar under a card"));
     press(&mut app, "→*5");
-    assert_eq!(shown(&mut app).matches("no known leader").count(), 2);
+    assert_eq!(narrow_screen(&mut app).matches("no known leader").count(), 2);
     assert_eq!(twin(&app).newest_leader().unwrap().status.epoch, 1);
     assert_shows(&mut app, "Your side has nothing left to do.");
 }
@@ -242,7 +246,7 @@ fn a_bug_that_the_other_protocol_lacks_is_not_copied() {
     assert_shows(&mut app, "This step was not copied.");
 
     press(&mut app, "<commit-write> →*2");
-    assert!(twin(&app).broken.is_empty() && is_last_write_confirmed(&twin(&app)));
+    assert!(twin(&app).injected_bugs.is_empty() && is_last_write_confirmed(&twin(&app)));
 }
 
 #[test]
@@ -293,7 +297,7 @@ fn both_halves_keep_their_logs_at_120x30_however_many_requests_there_are() {
 #[test]
 fn the_status_line_leaves_the_leader_to_the_title() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
-    let screen = shown(&mut app);
+    let screen = narrow_screen(&mut app);
     assert!(screen.matches("leader n1").count() == 2 && screen.contains("term 1"), "{screen}");
     press(&mut app, "esc");
     assert_shows(&mut app, "term 1 · leader n1");
@@ -308,11 +312,11 @@ fn a_bug_that_has_done_no_harm_says_how_to_see_some() {
     assert_shows(&mut app, "No violation so far. Press g");
 
     press(&mut app, "g");
-    let story = &lab(&app).facts.broken;
+    let story = &lab(&app).facts.injected_bugs;
     assert!(story.len() == 1 && story[0].name == "no-up-to-date" && lab(&app).clock.playing);
 
     press(&mut app, "u");
-    assert!(lab(&app).facts.broken.is_empty() && is_last_write_confirmed(&lab(&app).facts));
+    assert!(lab(&app).facts.injected_bugs.is_empty() && is_last_write_confirmed(&lab(&app).facts));
 }
 
 #[test]
@@ -323,10 +327,10 @@ fn a_bug_that_has_violated_a_guarantee_gets_no_remark_and_no_check_mark() {
     app.paste(script);
     press(&mut app, "enter");
     let bug = lab(&app).facts.profile.bug("vote-for-all").unwrap();
-    app.screens.lab_mut().unwrap().compare(Some(OtherRun::toggled([bug], &[])));
-    assert!(!twin(&app).ledger.violations.is_empty());
-    assert!(!shown(&mut app).contains("No violation so far."));
-    assert!(!shown(&mut app).contains("✓ no violation"));
+    app.screens.lab_mut().unwrap().compare(Some(OtherRun::with_toggled_bugs([bug], &[])));
+    assert!(!twin(&app).safety.violations.is_empty());
+    assert!(!narrow_screen(&mut app).contains("No violation so far."));
+    assert!(!narrow_screen(&mut app).contains("✓ no violation"));
 
     press(&mut app, "esc");
     assert_shows(&mut app, "✓ no violation");
@@ -353,7 +357,10 @@ fn writes(count: usize) -> String {
 fn many_writes_at_once_to_a_healthy_cluster_are_compared() {
     for (other, count) in [("Multi-Paxos", 21), ("PreVote", 21), ("Multi-Paxos", 200)] {
         let twin = twin(&open_while_comparing(other, &format!("{}run 200ms", writes(count))));
-        assert_eq!(twin.clients.newest().filter(|(_, request)| request.reply().is_some()).count(), count);
+        assert_eq!(
+            twin.clients.newest_first().filter(|(_, request)| request.reply().is_some()).count(),
+            count
+        );
     }
 }
 
@@ -365,12 +372,12 @@ fn only_a_comparison_that_resends_too_much_ends_and_says_why() {
 
     let mut app = open_while_comparing("Multi-Paxos", &commands);
     assert!(lab(&app).facts.clients.len() == 100 && lab(&app).session.twin().is_none());
-    assert!(words(&mut app, NARROW).contains("would take too much time and memory"));
+    assert!(screen_prose(&mut app, NARROW).contains("would take too much time and memory"));
 
     let session = &mut app.screens.lab_mut().unwrap().session;
     session.compare(Some(OtherRun::SameFaults(Variation::Protocol))).unwrap();
     assert!(
-        session.twin().unwrap().facts().time >= session.present().time() - 50,
+        session.twin().unwrap().facts().time >= session.cluster().time() - 50,
         "the library has no limit"
     );
 }
@@ -408,7 +415,7 @@ fn saving_a_picture_says_that_it_has_only_the_users_side() {
         app.paste(&format!("save {}", folder.path().join(name).display()));
         press(&mut app, "enter");
 
-        let words = words(&mut app, (300, 24));
+        let words = screen_prose(&mut app, (300, 24));
         assert!(words.contains("Saved") && words.contains("only your side") == is_said, "{words}");
     }
 }

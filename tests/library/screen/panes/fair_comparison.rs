@@ -1,11 +1,11 @@
 //! A comparison shows no difference that the protocols do not have: a fault meets both sides at the same point of a
 //! request.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel};
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, assert_shows, home_lab, lab, screen, shown};
-use synod::model::{Answer, AnyInFlight, Event, Facts, NodeId};
+use crate::screen::harness::{App, assert_shows, home_lab, lab, narrow_screen, screen};
+use synod::model::{AnyInFlight, Event, Facts, NodeId, RequestStatus};
 use synod::session::compare::Variation;
 use synod::session::{Comparison, OtherRun};
 
@@ -19,11 +19,11 @@ pub(super) fn both(app: &App) -> [Facts; 2] {
 
 /// What each client knows, the oldest first.
 pub(super) fn answers(facts: &Facts) -> Vec<&'static str> {
-    let answers = facts.clients.newest().rev().map(|(_, request)| match request.answer {
-        Answer::Nothing => "waiting",
-        Answer::Refused(_) => "refused",
-        Answer::Told(_) => "confirmed",
-        Answer::Unknown => "unknown",
+    let answers = facts.clients.newest_first().rev().map(|(_, request)| match request.status {
+        RequestStatus::Pending => "waiting",
+        RequestStatus::Refused(_) => "refused",
+        RequestStatus::Acknowledged(_) => "confirmed",
+        RequestStatus::Unknown => "unknown",
     });
     answers.collect()
 }
@@ -70,7 +70,7 @@ fn both_sides_of_a_new_comparison_apply_a_retried_write_once() {
 #[test]
 fn a_raft_without_serial_numbers_says_why_a_retry_counts_twice() {
     let mut app = home_lab("raft", "v [Compare runs] [Multi-Paxos] →*4 c enter →*3");
-    assert!(!shown(&mut app).contains("serials"));
+    assert!(!narrow_screen(&mut app).contains("serials"));
     press(&mut app, RETRY);
     assert_shows(&mut app, "may apply a retry twice");
 }
@@ -79,7 +79,7 @@ fn a_raft_without_serial_numbers_says_why_a_retry_counts_twice() {
 fn a_read_that_only_one_side_logs_is_explained() {
     for (mode, is_explained) in [("", true), ("log", false), ("local", false)] {
         let mut app = home_lab("raft", &format!("{START} `:read n1 x {mode}` enter"));
-        assert_eq!(shown(&mut app).contains("Only this side logs reads"), is_explained, "{mode}");
+        assert_eq!(narrow_screen(&mut app).contains("Only this side logs reads"), is_explained, "{mode}");
     }
 }
 
@@ -114,7 +114,7 @@ fn a_request_is_not_redirected_across_a_partition() {
 #[test]
 fn no_remark_promises_a_first_ballot_while_a_proposer_in_the_minority_runs_one() {
     let mut app = home_lab("multi-paxos", "v [Compare runs] [Raft] 1 x [Isolate] c enter →*3");
-    assert!(!shown(&mut app).contains("The next request"));
+    assert!(!narrow_screen(&mut app).contains("The next request"));
     assert_shows(&mut app, "A request to an idle node");
 }
 
@@ -161,7 +161,7 @@ fn healing_is_one_event_if_only_a_node_was_slow() {
         home_lab("multi-paxos", "v [Compare runs] [Raft] 1 c enter →*5 5 x [Slow down] 1 c enter →*7");
     let before = lab(&app).facts.step;
     press(&mut app, "x [Heal]");
-    assert!(lab(&app).facts.slow.is_empty());
+    assert!(lab(&app).facts.slow_links.is_empty());
     assert_eq!(lab(&app).facts.step, before + 1);
 }
 
@@ -176,7 +176,7 @@ fn denied_votes_have_a_row_for_as_long_as_runs_are_compared() {
     let mut app = home_lab("raft", &format!("{START} 5 k 1 c enter →*3 1 k 5 r 5 t →*2 5 c enter"));
     assert_shows(&mut app, "✗ denied");
     press(&mut app, "esc");
-    assert!(!shown(&mut app).contains("✗ denied"));
+    assert!(!narrow_screen(&mut app).contains("✗ denied"));
     press(&mut app, "v [Compare runs] [Multi-Paxos]");
     assert_shows(&mut app, "✗ denied");
 }
@@ -229,14 +229,14 @@ fn two_writes_at_once_do_not_tangle_the_twins_trail() {
 /// A lab with a seed, which remembers its keys for the message of a failure.
 pub(super) struct Player {
     pub app: App,
-    pub random: Numbers,
+    pub random: Rng,
     pub keys: String,
 }
 
 impl Player {
     pub fn new(protocol: &str, seed: u64) -> Player {
         let mut player =
-            Player { app: home_lab(protocol, ""), random: Numbers(seed), keys: format!("{protocol}:") };
+            Player { app: home_lab(protocol, ""), random: Rng(seed), keys: format!("{protocol}:") };
         player.press(&format!("`:cluster seed={seed}` enter"));
         player
     }
@@ -318,12 +318,13 @@ fn crash_during_write(protocol: &str, other: &str, seed: u64) {
     let fault = player.random.one_of(&["", "", LOSS, SLOW]);
     player.press(&format!("{follower} {fault} {leader} c enter"));
 
-    let command = lab(&player.app).facts.clients.newest().next().unwrap().1.command.clone();
+    let command = lab(&player.app).facts.clients.newest_first().next().unwrap().1.command.clone();
     let phase_1 = if lab(&player.app).facts.newest_leader().is_none() { 9 } else { 0 };
     for _ in 0..phase_1 + player.random.below(8) {
-        let is_timer_next = matches!(lab(&player.app).session.present().next(), Some((Event::Fire(..), _)));
+        let is_timer_next =
+            matches!(lab(&player.app).session.cluster().next_event(), Some((Event::Timeout(..), _)));
         let facts = &lab(&player.app).facts;
-        let is_slow = |flight: &AnyInFlight| flight.due > flight.sent + 100;
+        let is_slow = |flight: &AnyInFlight| flight.due > flight.sent_at + 100;
         let in_transit = facts.messages.iter().filter(|flight| !flight.held && !is_slow(flight)).count();
         if is_timer_next || in_transit < 2 || answers(facts).ends_with(&["confirmed"]) {
             break;
@@ -361,7 +362,7 @@ fn repair_all(seed: u64) {
 
         let [_, twin] = both(&player.app);
         assert!(!answers(&twin).contains(&"waiting"), "{}", player.keys);
-        assert!(twin.ledger.violations.is_empty(), "{}", player.keys);
+        assert!(twin.safety.violations.is_empty(), "{}", player.keys);
     }
 }
 

@@ -1,10 +1,10 @@
 //! Possible outcomes: five reference states of Paxos, Raft entries, and the outlook pane.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{app, lab, look_at, screen, session, until_quiet};
+use crate::screen::harness::{app, assert_text_snapshot, lab, screen, session, until_quiet};
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
-use synod::search::outlook::{BROKEN, Outlook, OutlookSearch, ProspectStatus, outlook_bounds};
+use synod::search::outlook::{OutcomeStatus, Outlook, OutlookSearch, VIOLATION, outlook_bounds};
 use synod::search::{self, Bounds, Search};
 use synod::session::Session;
 
@@ -32,7 +32,7 @@ fn paxos(lines: &[String]) -> Session {
 
 /// The complete outlook, computed in slices of this size.
 fn outlook(session: &Session, slice: u64) -> Outlook {
-    let mut lookout = OutlookSearch::new(session.present(), outlook_bounds(session.present()), 1);
+    let mut lookout = OutlookSearch::new(session.cluster(), outlook_bounds(session.cluster()), 1);
     while lookout.advance(slice) {}
     lookout.outlook
 }
@@ -41,12 +41,12 @@ fn outlook(session: &Session, slice: u64) -> Outlook {
 fn values(session: &Session) -> (Vec<String>, Vec<String>) {
     let outlook = outlook(session, 10_000);
     let (mut can, mut cannot) = (Vec::new(), Vec::new());
-    for (place, prospect) in outlook.prospects.iter().enumerate() {
-        assert_eq!(prospect.name, "chosen");
-        match outlook.standings[place] {
-            ProspectStatus::Now | ProspectStatus::Can(_) => can.push(prospect.about.clone()),
-            ProspectStatus::Cannot => cannot.push(prospect.about.clone()),
-            other => panic!("{prospect:?}: {other:?}"),
+    for (place, outcome) in outlook.prospects.iter().enumerate() {
+        assert_eq!(outcome.name, "chosen");
+        match outlook.statuses[place] {
+            OutcomeStatus::Reached | OutcomeStatus::Reachable(_) => can.push(outcome.subject.clone()),
+            OutcomeStatus::Unreachable => cannot.push(outcome.subject.clone()),
+            other => panic!("{outcome:?}: {other:?}"),
         }
     }
     (can, cannot)
@@ -106,7 +106,9 @@ fn a_value_can_be_inevitable_before_it_is_chosen() {
     let asked = ["request n2 Y", "drop n2>n1 prepare", "drop n2>n2 prepare", "drop n2>n3 prepare"];
     let mut session = paxos(&lines(&[&once(), &lost(), &written(&asked), &again()]));
     let facts = session.facts();
-    assert!(facts.messages.is_empty() && synod::protocol::paxos::ballots(&facts.ledger).chosen.is_empty());
+    assert!(
+        facts.messages.is_empty() && synod::protocol::paxos::paxos_record(&facts.safety).chosen.is_empty()
+    );
     assert_eq!(values(&session), (written(&["X"]), written(&["Y"])));
     let text = shown(&mut session);
     assert!(text.starts_with("X: possible ") && text.contains("\nY: impossible "), "{text}");
@@ -118,10 +120,13 @@ fn two_old_promises_keep_the_other_value_possible() {
     let left = written(&["drop n2>n1 prepare", "drop n2>n2 propose", "drop n2>n3 propose"]);
     let session = paxos(&lines(&[&old, &left, &again()]));
     let facts = session.facts();
-    let flying: Vec<_> =
-        facts.messages.iter().map(|flight| synod::session::describe::address(&*flight.letter)).collect();
+    let flying: Vec<_> = facts
+        .messages
+        .iter()
+        .map(|flight| synod::session::describe::message_address(&*flight.message))
+        .collect();
     assert_eq!(
-        (flying, synod::protocol::paxos::ballots(&facts.ledger).chosen.len()),
+        (flying, synod::protocol::paxos::paxos_record(&facts.safety).chosen.len()),
         (written(&["n2>n1 propose"]), 0)
     );
     assert_eq!(values(&session), (written(&["X", "Y"]), vec![]));
@@ -148,12 +153,12 @@ fn distances_agree_with_separate_searches() {
     for (place, value) in ["X", "Y"].into_iter().enumerate() {
         let until = format!("'{value}' in chosen");
         let mut search =
-            Search::new(session.present(), &until, &outlook_bounds(session.present()), 1).unwrap();
+            Search::new(session.cluster(), &until, &outlook_bounds(session.cluster()), 1).unwrap();
         while search.advance(50_000).unwrap().end.is_none() {}
         let alone = search.found().unwrap();
-        assert_eq!(all.standings[place], ProspectStatus::Can(alone.len() as u64));
+        assert_eq!(all.statuses[place], OutcomeStatus::Reachable(alone.len() as u64));
         let mut other = paxos(&lines(&[&once(), &written(&["request n2 Y"])]));
-        for line in search::lines(&*all.from, &all.ways[place]) {
+        for line in search::to_commands(&*all.from, &all.runs[place]) {
             other.read(&line.to_string(), &mut |_| {}).unwrap();
         }
         other.read(&format!("expect {until}"), &mut |_| {}).unwrap();
@@ -161,14 +166,14 @@ fn distances_agree_with_separate_searches() {
 }
 
 /// For each entry, whether it can be committed and lost, or that it is safe.
-fn entries(outlook: &Outlook) -> Vec<(String, ProspectStatus, ProspectStatus)> {
+fn entries(outlook: &Outlook) -> Vec<(String, OutcomeStatus, OutcomeStatus)> {
     let pair = |place: usize| match &outlook.prospects[place..place + 2] {
         [one, other]
             if one.name == "committed"
                 && ["lost", "safe"].contains(&other.name)
-                && one.about == other.about =>
+                && one.subject == other.subject =>
         {
-            (one.about.clone(), outlook.standings[place], outlook.standings[place + 1])
+            (one.subject.clone(), outlook.statuses[place], outlook.statuses[place + 1])
         }
         other => panic!("{other:?}"),
     };
@@ -180,14 +185,15 @@ fn an_entry_of_the_leader_alone_can_be_committed_or_lost_and_a_committed_one_can
     let elected = ["fire n1 election", "deliver n1>n2 vote", "deliver n2>n1 vote-reply", "request n1 x"];
     let mut run = session("raft", &[], &elected);
     let rows = entries(&outlook(&run, 10_000));
-    let [(name, ProspectStatus::Can(committed), ProspectStatus::Can(lost))] = rows.as_slice() else {
+    let [(name, OutcomeStatus::Reachable(committed), OutcomeStatus::Reachable(lost))] = rows.as_slice()
+    else {
         panic!("{rows:?}")
     };
     assert!(name == "1  1:x" && committed < lost, "{rows:?}");
     run.read("settle", &mut |_| {}).unwrap();
-    assert_eq!(synod::protocol::raft::terms(&run.facts().ledger).committed.last_index(), 1);
+    assert_eq!(synod::protocol::raft::raft_record(&run.facts().safety).longest_applied.last_index(), 1);
     let rows = entries(&outlook(&run, 10_000));
-    assert_eq!(rows, [("1  1:x".into(), ProspectStatus::Now, ProspectStatus::Now)]);
+    assert_eq!(rows, [("1  1:x".into(), OutcomeStatus::Reached, OutcomeStatus::Reached)]);
     assert!(shown(&mut run).starts_with("index 1, term 1: safe\n"));
 }
 
@@ -232,7 +238,7 @@ fn outages_do_not_make_a_prospect_impossible() {
     assert!(text.starts_with("index 1, term 1: at risk "), "{text}");
     let bounded = outlook(&run, 10_000);
     let text = [0, 1]
-        .map(|row| synod::session::outlook::describe_prospect(&bounded, row, Language::En.catalog()))
+        .map(|row| synod::session::outlook::describe_outcome(&bounded, row, Language::En.catalog()))
         .join("\n");
     for part in [
         "no way to apply entry 1 (a from term 1) while n2 and n3 are down",
@@ -273,13 +279,15 @@ fn a_cluster_that_waits_for_its_links_is_not_a_dead_end() {
 #[test]
 fn an_exhausted_bound_reports_how_far_the_search_went() {
     let session = session("paxos", &[], &["request n1 X", "request n2 Y"]);
-    let bounds = Bounds { states: Some(300), ..outlook_bounds(session.present()) };
-    let mut lookout = OutlookSearch::new(session.present(), bounds, 1);
+    let bounds = Bounds { states: Some(300), ..outlook_bounds(session.cluster()) };
+    let mut lookout = OutlookSearch::new(session.cluster(), bounds, 1);
     while lookout.advance(100) {}
     let outlook = lookout.outlook;
-    let ProspectStatus::NotSoon(events) = outlook.standings[0] else { panic!("{:?}", outlook.standings[0]) };
-    let deep = Bounds { depth: Some(events.into()), ..outlook_bounds(session.present()) };
-    let mut search = Search::new(session.present(), "chosen|length > 0", &deep, 1).unwrap();
+    let OutcomeStatus::NotWithinDepth(events) = outlook.statuses[0] else {
+        panic!("{:?}", outlook.statuses[0])
+    };
+    let deep = Bounds { depth: Some(events.into()), ..outlook_bounds(session.cluster()) };
+    let mut search = Search::new(session.cluster(), "chosen|length > 0", &deep, 1).unwrap();
     while search.advance(1_000).unwrap().end.is_none() {}
     assert!(events > 0 && search.found().is_none(), "in {events} events nothing is chosen");
 }
@@ -291,16 +299,16 @@ fn with_an_injected_bug_the_outlook_asks_about_violations() {
     let before: Vec<&str> = before.iter().map(String::as_str).collect();
     let session = session("paxos", &["own-value"], &before);
     let outlook = outlook(&session, 10_000);
-    let place = outlook.prospects.iter().position(|prospect| prospect.name == BROKEN).unwrap();
-    let ProspectStatus::Can(events) = outlook.standings[place] else {
-        panic!("{:?}", outlook.standings[place])
+    let place = outlook.prospects.iter().position(|outcome| outcome.name == VIOLATION).unwrap();
+    let OutcomeStatus::Reachable(events) = outlook.statuses[place] else {
+        panic!("{:?}", outlook.statuses[place])
     };
     let mut other = self::session("paxos", &["own-value"], &before);
-    let way = &outlook.ways[place];
-    search::lines(&*outlook.from, way)
+    let way = &outlook.runs[place];
+    search::to_commands(&*outlook.from, way)
         .into_iter()
         .for_each(|line| drop(other.run(line, &mut |_| {}).unwrap()));
-    assert!(way.len() as u64 == events && !other.present().ledger().violations.is_empty());
+    assert!(way.len() as u64 == events && !other.cluster().safety().violations.is_empty());
 }
 
 #[test]
@@ -311,7 +319,7 @@ fn an_unfinished_outlook_is_open() {
         Language::En,
     );
     press(&mut app, "f [possible outcomes]");
-    let _ = app.pass(std::time::Duration::from_millis(1));
+    let _ = app.tick(std::time::Duration::from_millis(1));
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains("Z: …") && app.wake_in().is_some(), "{seen}");
 }
@@ -341,9 +349,12 @@ fn enter_plays_the_path_to_the_selected_row() {
     until_quiet(&mut app);
     press(&mut app, "↓ enter");
     let history = lab(&app).session.history();
-    assert_eq!((history.branch().name.as_str(), history.cursor(), history.ahead().len()), ("search", 2, 6));
+    assert_eq!(
+        (history.branch().name.as_str(), history.cursor(), history.future_moments().len()),
+        ("search", 2, 6)
+    );
     press(&mut app, "f [last step]");
-    let chosen: Vec<_> = synod::protocol::paxos::ballots(&lab(&app).facts.ledger)
+    let chosen: Vec<_> = synod::protocol::paxos::paxos_record(&lab(&app).facts.safety)
         .chosen
         .iter()
         .map(ToString::to_string)
@@ -378,7 +389,7 @@ fn a_loss_that_needs_single_entries_is_played_in_a_new_run() {
     // n4 can win only after n1 has sent its entry of term 2 to n2 without the one of term 4.
     let session = play_row(&["cluster nodes=5", "given n1 1,2,4; n2 1,5; n3 1,5; n4 3"], 0);
     assert!(!has_entry(&session, 1, 1) && has_entry(&session, 1, 3));
-    assert!(session.setup().line().contains("batch=1") && session.other_runs().count() == 1);
+    assert!(session.setup().cluster_command().contains("batch=1") && session.other_runs().count() == 1);
 }
 
 #[test]
@@ -408,7 +419,7 @@ fn matches_snapshots() {
         until_quiet(&mut app);
         press(&mut app, "↓");
         let picture = screen(&mut app, size);
-        look_at(name, &picture);
+        assert_text_snapshot(name, &picture);
     }
 }
 

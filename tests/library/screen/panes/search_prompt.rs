@@ -29,7 +29,10 @@ fn a_search_is_chosen_and_its_result_is_played_event_by_event() {
     assert!(app.wake_in().is_none(), "a search that is over wakes nobody");
     press(&mut app, "enter");
     let history = lab(&app).session.history();
-    assert_eq!((history.branch().name.as_str(), history.cursor(), history.ahead().len()), ("search", 0, 6));
+    assert_eq!(
+        (history.branch().name.as_str(), history.cursor(), history.future_moments().len()),
+        ("search", 0, 6)
+    );
     assert!(lab(&app).search_task().is_none());
     press(&mut app, "space*6");
     assert_eq!(lab(&app).facts.leaders().count(), 2, "the usual key goes on, one event at a time");
@@ -45,9 +48,9 @@ fn a_result_is_played_at_once_from_the_state_where_the_search_started() {
     assert_eq!(lab(&app).session.history().cursor(), 4, "other keys stay alive while it is shown");
     press(&mut app, "enter f [last step]");
     let history = lab(&app).session.history();
-    assert_eq!(history.branch().from, 2);
+    assert_eq!(history.branch().fork_point, 2);
     assert_eq!(
-        synod::protocol::paxos::ballots(&lab(&app).facts.ledger)
+        synod::protocol::paxos::paxos_record(&lab(&app).facts.safety)
             .chosen
             .iter()
             .map(ToString::to_string)
@@ -65,7 +68,7 @@ fn a_result_is_played_at_once_from_the_state_where_the_search_started() {
 fn keys_work_during_a_search_and_esc_ends_it() {
     let mut app = app(session("raft", &[], &[]), Language::En);
     press(&mut app, "`/violated|length > 0 --crashes 2` enter");
-    app.pass(Duration::from_millis(1));
+    app.tick(Duration::from_millis(1));
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains(" explored") && seen.contains("esc stop"), "{seen}");
     assert!(seen.contains("crashes: 2") && seen.contains("Starting at step 0"), "{seen}");
@@ -73,7 +76,7 @@ fn keys_work_during_a_search_and_esc_ends_it() {
     assert_eq!(lab(&app).session.history().cursor(), 1);
     press(&mut app, "?");
     let states = |app: &mut App| {
-        app.pass(Duration::from_millis(1));
+        app.tick(Duration::from_millis(1));
         let report = lab(app).search_task().unwrap().report();
         (report.progress.depth, report.progress.states)
     };
@@ -192,7 +195,7 @@ fn without_bugs_a_guarantee_is_reported_to_hold_within_bounds() {
     press(&mut app, "`/violated|length > 0` enter");
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains(" explored") && seen.contains("No bug is injected"), "{seen}");
-    app.pass(Duration::from_secs(31));
+    app.tick(Duration::from_secs(31));
     let seen = screen(&mut app, WIDE);
     assert!(
         seen.contains("Nothing was found in 31 seconds") && seen.contains("No bug is injected"),

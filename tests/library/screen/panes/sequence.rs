@@ -1,6 +1,6 @@
 //! The lab's sequence diagram.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::controls::lab::click;
 use crate::screen::driver::press;
@@ -78,7 +78,7 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
     let seen = screen(&mut app, WIDE);
     assert!(!seen.contains("n3 promises") && seen.contains("in flight to n3"), "{seen}");
     press(&mut app, "↑ ↓ enter");
-    assert!(matches!(lab(&app).session.history().last().unwrap().event, Event::Deliver(_)));
+    assert!(matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_)));
     assert_eq!(lab(&app).facts.step, 4);
 }
 
@@ -116,10 +116,10 @@ fn after_any_keys_the_diagram_equals_that_of_a_new_lab() {
         ["step 5", "step 9", "back 3", "back 7", "forward 2", "crash n2", "restart n2", "hold n1>n2"];
     let more =
         ["release n1>n2", "duplicate n1>n3", "cut n1 | n2,n3", "heal", "switch main", "goto 4", "reset"];
-    let mut random = Numbers(65);
+    let mut random = Rng(65);
     for (index, entry) in PROTOCOLS.iter().enumerate() {
         let (name, language) = (entry.profile.name, [Language::En, Language::Zh][index % 2]);
-        let request = format!("request n1 {}", (entry.profile.wish)(1));
+        let request = format!("request n1 {}", (entry.profile.default_command)(1));
         let choices = [&commands[..], &more, &[request.as_str(); 3]].concat();
         let mut app = open(name, &[&request], language);
         for _ in 0..by_tier(6, 150) {

@@ -1,7 +1,9 @@
 //! Bugs in timers, beside a correct run with its own clock.
 
 use crate::screen::driver::{labels, press};
-use crate::screen::harness::{App, NARROW, app, assert_shows, home_lab, lab, look_at, screen, session};
+use crate::screen::harness::{
+    App, NARROW, app, assert_shows, assert_text_snapshot, home_lab, lab, screen, session,
+};
 use synod::i18n::Language;
 use synod::model::Facts;
 
@@ -20,7 +22,7 @@ fn twin(app: &App) -> Facts {
 fn assert_only_twin_elects(app: &mut App) {
     let shown = screen(app, NARROW);
     assert!(!has_new_leader(&lab(app).facts) && has_new_leader(&twin(app)), "{shown}");
-    assert!(twin(app).broken.is_empty());
+    assert!(twin(app).injected_bugs.is_empty());
 }
 
 #[test]
@@ -31,7 +33,7 @@ fn a_few_phases_show_that_only_correct_raft_elects_a_leader() {
         let start = screen(&mut app, NARROW);
         press(&mut app, "→*5");
         assert_only_twin_elects(&mut app);
-        look_at(&format!("timer-bug-{bug}"), &[start, screen(&mut app, NARROW)].join("\n\n"));
+        assert_text_snapshot(&format!("timer-bug-{bug}"), &[start, screen(&mut app, NARROW)].join("\n\n"));
 
         press(&mut app, "→*10");
         assert_only_twin_elects(&mut app);
@@ -44,7 +46,7 @@ fn the_run_can_be_watched_again_and_undone() {
     assert_only_twin_elects(&mut app);
 
     let app = home_lab("raft", "→ b ↓*8 g u");
-    assert!(lab(&app).session.twin().is_none() && lab(&app).facts.broken.is_empty());
+    assert!(lab(&app).session.twin().is_none() && lab(&app).facts.injected_bugs.is_empty());
     assert_eq!(lab(&app).facts.step, 1);
 }
 

@@ -1,9 +1,9 @@
 //! The lab's map: the shapes of cards, lines and their labels, partitions, and motion.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, drawn, lab, rows, screen, session};
+use crate::screen::harness::{App, app, lab, rows, screen, screen_buffer, session};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 use std::time::Duration;
@@ -11,7 +11,7 @@ use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{MessageId, NodeId};
 use synod::session::Session;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::lab::pane::Target;
@@ -38,11 +38,11 @@ pub fn map(app: &mut App, size: (u16, u16)) -> Map {
     let whole = Rect::new(0, 0, size.0, size.1);
     app.resize(whole);
     let area = layout(app, whole).map;
-    let mut map = Map { area, cards: Vec::new(), labels: Vec::new(), buffer: drawn(app, size) };
+    let mut map = Map { area, cards: Vec::new(), labels: Vec::new(), buffer: screen_buffer(app, size) };
     for (part, command) in app.hit_map.regions.iter().filter(|(part, _)| to_rect(*part).intersects(area)) {
         match command {
             Some(UiCommand::SelectNode(node)) => map.cards.push((*node, to_rect(*part))),
-            Some(UiCommand::Action(Action::Select(_, Some(Target::Message(id))))) => {
+            Some(UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(id))))) => {
                 // Each cell of a message's line can be clicked too.
                 let part = to_rect(*part);
                 let is_line = part.width == 1 && map.text(part).trim().chars().all(is_braille);
@@ -116,7 +116,7 @@ fn is_braille(ch: char) -> bool {
 /// A random run in which messages pile up. Returns it once at least `messages` are in flight, or after a limit.
 pub fn busy_run(protocol: &str, nodes: usize, seed: u64, messages: usize) -> Session {
     let mut run = session(protocol, &[], &[&format!("cluster {protocol} nodes={nodes} seed={seed}")]);
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     if protocol == "raft" {
         for line in ["fire n1 election", "settle"] {
             run.read(line, &mut |_| {}).unwrap();
@@ -134,11 +134,11 @@ pub fn busy_run(protocol: &str, nodes: usize, seed: u64, messages: usize) -> Ses
             2 if seed % 2 == 1 => format!("crash n{}", node.max(2)),
             3..=5 => format!("fire n{node} {}", random.pick(timers).map_or("none", |(timer, _)| timer.name)),
             6..=14 => "step".into(),
-            15..=26 => format!("request n1 {}", (facts.profile.wish)(number)),
-            27..=32 => format!("request n{node} {}", (facts.profile.wish)(number)),
+            15..=26 => format!("request n1 {}", (facts.profile.default_command)(number)),
+            27..=32 => format!("request n{node} {}", (facts.profile.default_command)(number)),
             _ => format!(
                 "duplicate {}",
-                random.pick(&facts.messages).map_or(MessageId(0), |it| it.letter.id())
+                random.pick(&facts.messages).map_or(MessageId(0), |it| it.message.id())
             ),
         };
         // Many of these commands are impossible.
@@ -155,15 +155,15 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let mut others = map.cards.iter().map(|it| it.1).chain(map.labels[..index].iter().map(|it| it.1));
         assert_eq!(label.intersection(map.area), *label, "{case}: {id} leaves the map\n{seen}");
         assert!(others.all(|other| !other.intersects(widened)), "{case}: {id} touches a text\n{seen}");
-        let message = lab.cache.diagram.notes.iter().find(|message| message.id == id.0).unwrap();
-        let word = app.catalog().format(&message.word);
+        let message = lab.cache.diagram.messages.iter().find(|message| message.id == id.0).unwrap();
+        let word = app.catalog().format(&message.label);
         let name = word.split(['(', '[', ':', '：']).next().unwrap().trim();
         let text = map.text(*label);
         let is_selected = lab.current_event() == Some(Target::Message(*id));
         let is_arrow = app.theme.glyphs.arrows.contains(&text.as_str()) || text == app.theme.glyphs.to_self;
-        let gist = format!("{}-gist", message.word.key);
+        let gist = format!("{}-gist", message.label.key);
         let is_gist =
-            app.catalog().has(&gist) && text.contains(&app.catalog().fill(&gist, &message.word.values));
+            app.catalog().has(&gist) && text.contains(&app.catalog().fill(&gist, &message.label.arguments));
         assert!(
             text.contains(name) || is_gist || (is_selected && is_arrow),
             "{case}: {id} is covered\n{seen}"
@@ -176,7 +176,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let covers = |from, to| map.link(from, to).iter().any(|cell| label.contains(*cell));
         let ends = [message.from, message.to];
         assert!(ends[0] == ends[1] || covers(ends[0], ends[1]), "{case}: {id} is off its line\n{seen}");
-        for other in lab.cache.diagram.notes.iter().filter(|other| other.arrives) {
+        for other in lab.cache.diagram.messages.iter().filter(|other| other.arrives) {
             let is_own = ends.contains(&other.from) && ends.contains(&other.to);
             assert!(is_own || !covers(other.from, other.to), "{case}: {id} covers a line\n{seen}");
         }
@@ -197,7 +197,7 @@ fn no_label_overlaps_anything() {
     for (entry, nodes) in PROTOCOLS.iter().flat_map(|entry| [(entry, 5), (entry, 9)]) {
         let (name, mut labels, mut most) = (entry.profile.name, 0, 0);
         for seed in 0..by_tier(2, 40) {
-            let mut random = Numbers(seed + 100 * nodes as u64);
+            let mut random = Rng(seed + 100 * nodes as u64);
             let mut app = app(busy_run(name, nodes, seed, 40), [Language::En, Language::Zh][random.below(2)]);
             app.screens.lab_mut().unwrap().panes.show_timeline(false);
             most = most.max(lab(&app).facts.messages.len());
@@ -209,7 +209,7 @@ fn no_label_overlaps_anything() {
             for (index, size) in sizes.into_iter().enumerate() {
                 let depth = [Depth::True, Depth::Sixteen, Depth::None][random.below(3)];
                 app.theme = Theme::new(ThemeName::Dark, depth, false);
-                let selected = random.pick(&lab(&app).facts.messages).map(|flight| flight.letter.id());
+                let selected = random.pick(&lab(&app).facts.messages).map(|flight| flight.message.id());
                 app.screens.lab_mut().unwrap().selection.event = selected.map(Target::Message);
                 let (map, case) =
                     (ring(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
@@ -377,7 +377,7 @@ fn play(app: &mut App) -> (u64, usize) {
     while played < Duration::from_secs(3) {
         let time = app.wake_in().unwrap();
         played += time;
-        if app.pass(time) {
+        if app.tick(time) {
             frames.push(map(app, (120, 36)).whole());
         }
     }
@@ -428,7 +428,8 @@ fn supporters_name_their_rival_and_have_the_color_of_its_term_or_ballot() {
             );
         }
         let diagram = &lab(&app).cache.diagram;
-        let hue_from = |index: usize| diagram.notes.iter().find(|it| it.from.index() == index).unwrap().hue;
+        let hue_from =
+            |index: usize| diagram.messages.iter().find(|it| it.from.index() == index).unwrap().hue;
         assert_eq!([0, 4].map(hue_from), [diagram.cards[4].hue; 2], "{cluster}");
         assert_eq!([rival, 2].map(hue_from), [diagram.cards[2].hue; 2], "{cluster}");
     }

@@ -1,9 +1,9 @@
 //! Long logs and log repairs in the node table and the round tracker.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, lab, look, screen, session};
+use crate::screen::harness::{App, app, assert_screen_snapshot, lab, screen, session};
 use synod::catalog::PROTOCOLS;
 use synod::diagram::overview;
 use synod::i18n::Language;
@@ -47,9 +47,9 @@ fn long_logs_fit_on_small_screens() {
             // Terms with two digits need wider cells.
             lines.extend(std::iter::repeat_n("fire n1 election".into(), 12).chain(["settle".into()]));
         }
-        lines.extend(
-            (1..=26).flat_map(|number| [format!("request n1 {}", (profile.wish)(number)), "settle".into()]),
-        );
+        lines.extend((1..=26).flat_map(|number| {
+            [format!("request n1 {}", (profile.default_command)(number)), "settle".into()]
+        }));
         for language in [Language::En, Language::Zh] {
             let mut app = opened(run(&lines.iter().map(String::as_str).collect::<Vec<_>>()), language);
             for (size, entries) in [((80, 24), 6), ((120, 36), 8)] {
@@ -117,27 +117,37 @@ fn the_marks_and_rounds_of_repairs_agree_with_the_logs() {
     let (mut marks, mut finished) = (0, 0);
     for seed in 0..by_tier(2, 60) {
         let cluster = format!("cluster raft nodes=5 seed={seed}");
-        let (mut run, mut random) = (run(&[&cluster, FIGURE_7[1], FIGURE_7[2]]), Numbers(seed));
+        let (mut run, mut random) = (run(&[&cluster, FIGURE_7[1], FIGURE_7[2]]), Rng(seed));
         for _ in 0..150 {
             // Nothing is scheduled once every node is down.
-            let Some((next, _)) = run.present().next() else { break };
-            let event =
-                if random.below(12) == 0 { random.pick(&run.present().enabled()).unwrap() } else { next };
-            run.act(&event, &mut |_| {}).unwrap();
+            let Some((next, _)) = run.cluster().next_event() else { break };
+            let event = if random.below(12) == 0 {
+                random.pick(&run.cluster().enabled_events()).unwrap()
+            } else {
+                next
+            };
+            run.apply(&event, &mut |_| {}).unwrap();
             let (history, facts) = (run.history(), run.facts());
             let shown = overview::between(history, history.cursor(), None, &facts, None);
             let Some(leader) = facts.newest_leader() else { continue };
-            let common =
-                |node: NodeId| facts.nodes[node.index()].log().unwrap().common(&leader.log().unwrap());
+            let common = |node: NodeId| {
+                facts.nodes[node.index()].log().unwrap().common_prefix_len(&leader.log().unwrap())
+            };
             for column in &shown.table.grid.columns {
                 assert!(
-                    column.next.iter().all(|node| progress(leader, "next_index", node) == column.position)
+                    column
+                        .next_index_of
+                        .iter()
+                        .all(|node| progress(leader, "next_index", node) == column.position)
                 );
-                assert!(column.failed.iter().all(|node| common(node) < column.position), "seed {seed}");
-                marks += column.failed.len();
+                assert!(
+                    column.mismatched_followers.iter().all(|node| common(node) < column.position),
+                    "seed {seed}"
+                );
+                marks += column.mismatched_followers.len();
             }
             for round in shown.rounds.iter().filter(|round| round.title.key == "tracker.repair") {
-                let Datum::Node(follower) = round.title.values[0].1 else { panic!("{round:?}") };
+                let Datum::Node(follower) = round.title.arguments[0].1 else { panic!("{round:?}") };
                 if round.state == RoundState::Done {
                     assert_eq!(common(follower), leader.log().unwrap().last_index(), "seed {seed}");
                     finished += 1;
@@ -167,8 +177,8 @@ fn matches_snapshots() {
     let ballots = ["cluster paxos nodes=9", "request n1 A", "request n6 B", "step 22"];
     for (name, lines) in [("busy-repair", &repair[..]), ("busy-writes", &writes), ("busy-ballots", &ballots)]
     {
-        look(name, &opened(run(lines), Language::En), (120, 36));
-        look(name, &opened(run(lines), Language::Zh), (80, 24));
+        assert_screen_snapshot(name, &opened(run(lines), Language::En), (120, 36));
+        assert_screen_snapshot(name, &opened(run(lines), Language::Zh), (80, 24));
     }
 }
 

@@ -1,15 +1,19 @@
 //! What the card of a node shows.
 
-use crate::screen::harness::{NARROW, WIDE, assert_shows, drawn, five_node_lab, home_lab, rows, words};
+use crate::screen::harness::{
+    NARROW, WIDE, assert_shows, five_node_lab, home_lab, rows, screen_buffer, screen_prose,
+};
 use crate::screen::picture::whole::played;
 use ratatui::style::Modifier;
 
 #[test]
 fn cards_keep_a_spent_vote_and_show_a_newer_promise() {
-    assert!(words(&mut home_lab("raft", "1 t → k"), NARROW).contains("voted n1"));
+    assert!(screen_prose(&mut home_lab("raft", "1 t → k"), NARROW).contains("voted n1"));
 
-    let seen =
-        words(&mut five_node_lab("paxos", "1 c enter →*3 k 3 c enter `:deliver n3>n2 prepare` enter"), WIDE);
+    let seen = screen_prose(
+        &mut five_node_lab("paxos", "1 c enter →*3 k 3 c enter `:deliver n3>n2 prepare` enter"),
+        WIDE,
+    );
     assert!(seen.contains("promised 2.n3") && seen.contains("has X in 1.n1"), "{seen}");
 }
 
@@ -29,7 +33,7 @@ fn a_removed_node_says_so() {
 #[test]
 fn a_ballot_has_one_color_and_its_rival_another() {
     let app = played("cluster paxos nodes=5", "→*2 5 c enter →*3");
-    let buffer = drawn(&app, NARROW);
+    let buffer = screen_buffer(&app, NARROW);
     let colors_of = |ballot: &str| {
         let mut colors = Vec::new();
         // The trackers and the cards. The trail fades.
@@ -54,13 +58,13 @@ fn separate_proposers_have_frames_and_no_acceptor_state() {
 #[test]
 fn the_letter_of_a_partition_does_not_cover_the_decision() {
     let mut app = played("cluster paxos nodes=5; propose n1 X; settle; partition n1,n3 | n2,n4,n5", "");
-    let seen = words(&mut app, NARROW);
+    let seen = screen_prose(&mut app, NARROW);
     assert!(seen.matches("decided X").count() == 5 && seen.contains(" A ╝"), "{seen}");
 }
 
 #[test]
 fn every_value_that_a_phase_has_changed_is_bold() {
-    let buffer = drawn(&home_lab("raft", "→ →"), NARROW);
+    let buffer = screen_buffer(&home_lab("raft", "→ →"), NARROW);
     let is_vote_bold = |card: u16| buffer[(16 * card + 1, 6)].modifier.contains(Modifier::BOLD);
     assert_eq!([0, 1, 2, 3, 4].map(is_vote_bold), [false, true, true, true, true]);
 }
@@ -68,7 +72,7 @@ fn every_value_that_a_phase_has_changed_is_bold() {
 #[test]
 fn on_a_narrow_card_the_letter_of_a_partition_takes_the_corner() {
     let mut app = played("cluster paxos nodes=6; propose n1 X; settle; partition n1,n3 | n2,n4,n5,n6", "");
-    let seen = words(&mut app, (120, 30));
+    let seen = screen_prose(&mut app, (120, 30));
     assert_eq!(seen.matches("decided X A").count() + seen.matches("decided X B").count(), 6, "{seen}");
 }
 
@@ -82,7 +86,7 @@ fn a_selected_card_keeps_its_corners_and_its_role() {
     ] {
         let mut app = home_lab(protocol, keys);
         for size in [NARROW, WIDE] {
-            let seen = words(&mut app, size);
+            let seen = screen_prose(&mut app, size);
             assert!(seen.contains(title), "{title}: {seen}");
         }
     }

@@ -1,11 +1,11 @@
 //! The requests and answers of clients, on the screen and as text.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{NARROW, app, home_lab, lab, look, screen, session};
+use crate::screen::harness::{NARROW, app, assert_screen_snapshot, home_lab, lab, screen, session};
 use synod::i18n::Language;
-use synod::model::{Answer, Contradiction};
+use synod::model::{LinearizabilityViolation, RequestStatus};
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::tui::lab::pane::Pane;
 
 /// A majority of the nodes that are up commits an entry, which is confirmed and lost; then a client reads its key.
@@ -32,7 +32,7 @@ fn lost() -> Session {
 }
 
 fn shown(session: &Session, language: Language) -> String {
-    let pane = Placed { text: "clients".into(), column: 1 };
+    let pane = LocatedText { text: "clients".into(), column: 1 };
     session.show(Some(&pane), language.catalog()).unwrap()
 }
 
@@ -40,12 +40,12 @@ fn shown(session: &Session, language: Language) -> String {
 fn clients_match_snapshots() {
     let mut broken = app(lost(), Language::En);
     press(&mut broken, "v [Clients]");
-    look("clients-broken", &broken, (120, 36));
-    look("clients-broken", &broken, (40, 12));
+    assert_screen_snapshot("clients-broken", &broken, (120, 36));
+    assert_screen_snapshot("clients-broken", &broken, (40, 12));
     let duel = ["request n1 X", "request n3 Y", "settle", "request n2 Z"];
     let mut paxos = app(session("paxos", &[], &duel), Language::Zh);
     press(&mut paxos, "v [Clients]");
-    look("clients-paxos", &paxos, (80, 24));
+    assert_screen_snapshot("clients-paxos", &paxos, (80, 24));
 }
 
 #[test]
@@ -88,15 +88,15 @@ fn client_responses_rewind_with_the_state_and_belong_to_their_branch() {
         )
     };
     assert_eq!(told(&session), (4, 3));
-    assert_eq!(session.history().clients().contradiction(), Some(Contradiction::Stale(1, 3)));
-    let asked = session.history().clients().get(2).unwrap().asked.step;
+    assert_eq!(session.history().clients().violation(), Some(LinearizabilityViolation::StaleRead(1, 3)));
+    let asked = session.history().clients().get(2).unwrap().made_at.step;
     for line in [format!("goto {asked}"), "branch other".into(), "crash n2".into()] {
         session.read(&line, &mut |_| {}).unwrap();
     }
     assert_eq!(told(&session), (3, 1));
     // The server is down, so there will be no answer.
-    assert!(matches!(session.history().clients().get(2).unwrap().answer, Answer::Unknown));
-    assert!(session.history().clients().contradiction().is_none());
+    assert!(matches!(session.history().clients().get(2).unwrap().status, RequestStatus::Unknown));
+    assert!(session.history().clients().violation().is_none());
     session.read("switch main", &mut |_| {}).unwrap();
     assert_eq!(told(&session), (4, 3));
 }
@@ -136,8 +136,8 @@ fn the_default_screen_shows_a_doomed_write_in_the_list_and_in_the_log() {
         assert!(text.contains("can never commit"), "{text}");
         assert_eq!(text.matches("x=2 ✗").count(), 1, "{text}");
     }
-    look("clients-partition", &app, (120, 36));
-    look("clients-partition", &app, (80, 24));
+    assert_screen_snapshot("clients-partition", &app, (120, 36));
+    assert_screen_snapshot("clients-partition", &app, (80, 24));
 }
 
 #[test]

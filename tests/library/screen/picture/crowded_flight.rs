@@ -6,7 +6,7 @@ use crate::screen::harness::{App, NARROW, WIDE, lab};
 use crate::screen::picture::torn_text::{RAFT_WRITE, from_home};
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::update;
 use synod::tui::lab::pane::{Pane, Target};
 
@@ -27,11 +27,12 @@ fn repeated_messages_are_folded_and_the_election_stays_in_view() {
 #[test]
 fn the_arrow_keys_reach_every_folded_message_and_it_is_drawn() {
     let mut app = resent();
-    let mut waiting: Vec<_> = lab(&app).facts.messages.iter().map(|flight| flight.letter.id()).collect();
+    let mut waiting: Vec<_> = lab(&app).facts.messages.iter().map(|flight| flight.message.id()).collect();
     for _ in 0..waiting.len() + 6 {
         press(&mut app, "↓");
         let Some(Target::Message(id)) = lab(&app).selection.event else { continue };
-        let click = Some(UiCommand::Action(Action::Select(Pane::Next, Some(Target::Message(id)))));
+        let click =
+            Some(UiCommand::LabCommand(LabCommand::Select(Pane::InFlight, Some(Target::Message(id)))));
         assert!(app.hit_map.regions.iter().any(|(_, offered)| *offered == click), "{id} is not drawn");
         waiting.retain(|other| *other != id);
     }

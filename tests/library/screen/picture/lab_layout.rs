@@ -2,13 +2,15 @@
 
 use crate::screen::controls::lab::{SIZES, WIDE, click, column, led};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, app, home_lab, lab, look, new_state, screen, session};
+use crate::screen::harness::{
+    App, NARROW, app, assert_screen_snapshot, home_lab, lab, new_state, screen, session,
+};
 use crate::screen::picture::busy_map;
 use ratatui::layout::Rect;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::lesson::lesson;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
 
@@ -34,7 +36,7 @@ fn each_heading_says_what_it_means() {
     let mut app = led(&["request n1 x"]);
     press(&mut app, "tab tab");
     for column in lab(&app).cache.overview.table.columns.clone() {
-        let about = app.catalog().format(&column.about);
+        let about = app.catalog().format(&column.description);
         assert!(screen(&mut app, WIDE).contains(&about), "{about}");
         press(&mut app, "↓");
     }
@@ -111,10 +113,10 @@ fn notable_states_are_marked_on_the_timeline() {
 fn matches_snapshots() {
     let mut app = fresh(&["request n1 x=1", "step 3"]);
     for size in [(160, 45), WIDE, (80, 24), (40, 12)] {
-        look("opens", &app, size);
+        assert_screen_snapshot("opens", &app, size);
     }
     press(&mut app, "`:given` enter `1 1 2`");
-    look("form", &app, WIDE);
+    assert_screen_snapshot("form", &app, WIDE);
 }
 
 #[test]
@@ -180,7 +182,7 @@ fn a_deletion_is_reported_with_the_entry_that_replaces_it() {
 #[test]
 fn questions_start_with_the_violation_and_assume_nothing_false() {
     let mut app = typed(&["break vote-for-all", "fire n1 election", "fire n2 election", "settle"]);
-    assert!(!lab(&app).facts.ledger.violations.is_empty());
+    assert!(!lab(&app).facts.safety.violations.is_empty());
     press(&mut app, "w");
     let menu = column(&app);
     assert!(menu.contains("Ask why ▸1  Why was “Election Safety” violated?"), "{menu}");
@@ -208,7 +210,7 @@ fn the_logs_of_an_exam_paper_come_with_who_can_win() {
         assert!(answer.contains(expected_text), "{answer}");
     }
     let shown = |view: &str| {
-        let view = Placed { text: view.into(), column: 1 };
+        let view = LocatedText { text: view.into(), column: 1 };
         lab(&app).session.show(Some(&view), Language::En.catalog()).unwrap()
     };
     assert!(shown("leaders").starts_with("n1 has been the leader of term 4"), "{}", shown("leaders"));

@@ -1,7 +1,7 @@
 //! The lab's default screen: what it shows without a key, where it puts it, and where its suggestions lead.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, drawn, lab, new_state, rows, screen, session};
+use crate::screen::harness::{App, lab, new_state, rows, screen, screen_buffer, session};
 use crate::screen::picture::busy_map::layout;
 use crate::screen::picture::whole::check_regions;
 use ratatui::layout::Rect;
@@ -212,10 +212,10 @@ fn space_always_advances() {
 fn space_alone_decides_a_value_and_the_saved_run_replays() {
     let mut app = opened("cluster paxos nodes=3", Language::En);
     press(&mut app, "space*15");
-    assert!(lab(&app).facts.nodes.iter().all(|node| node.status.doing == Activity::Knows));
+    assert!(lab(&app).facts.nodes.iter().all(|node| node.status.activity == Activity::Decided));
     let script = lab(&app).session.script();
     let replayed = session("raft", &[], &script.lines().collect::<Vec<_>>());
-    assert_eq!(replayed.present().fingerprint(), lab(&app).session.present().fingerprint());
+    assert_eq!(replayed.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn every_cluster_is_drawn_in_ascii_at_every_size() {
         app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
         press(&mut app, "n n space");
         for size in [(200, 60), (80, 24), (72, 18), (40, 12)] {
-            let seen = rows(&drawn(&app, size)).join("\n");
+            let seen = rows(&screen_buffer(&app, size)).join("\n");
             assert!(seen.is_ascii() && seen.contains("space step"), "{seen}");
         }
     }
@@ -248,7 +248,7 @@ fn every_cluster_is_drawn_in_ascii_at_every_size() {
 #[test]
 fn messages_show_their_numbers_while_a_command_is_typed() {
     let mut app = opened(PAXOS, Language::En);
-    let number = lab(&app).selected_message().unwrap().letter.id().to_string();
+    let number = lab(&app).selected_message().unwrap().message.id().to_string();
     assert!(!screen(&mut app, (120, 36)).contains(&number));
     press(&mut app, ":");
     assert!(screen(&mut app, (120, 36)).contains(&number));

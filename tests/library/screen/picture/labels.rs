@@ -1,8 +1,8 @@
 //! The labels in the lanes: no mark divides one, and none has a misleading term.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
-use crate::screen::course::lesson::{learn, screen};
+use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, app, home_lab, session};
 use crate::screen::picture::busy_map::{busy_run, map};
@@ -34,7 +34,7 @@ fn count_parentheses(app: &mut App, size: (u16, u16), case: &str) -> usize {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn in_random_runs_no_mark_divides_a_label() {
-    let mut random = Numbers(7);
+    let mut random = Rng(7);
     for language in Language::all() {
         let mut count = 0;
         for entry in PROTOCOLS {
@@ -69,7 +69,7 @@ fn a_label_between_two_marks_gives_up_its_parenthesis() {
 fn a_lesson_keeps_both_the_arrows_and_the_field_that_it_explains() {
     let tasks = &synod::lesson::lesson("raft-election").unwrap().tasks;
     let task = tasks.iter().position(|task| task.id.get_ref() == "step-down").unwrap();
-    let rows = screen(&mut learn("raft-election", task, "", Language::En), NARROW);
+    let rows = screen(&mut lesson_after("raft-election", task, "", Language::En), NARROW);
     let heartbeats: Vec<&String> =
         rows.iter().filter(|row| row.contains("heartbeat") && row.contains("(term 2)")).collect();
     assert!(!heartbeats.is_empty() && heartbeats.iter().all(|row| row.contains('●')), "{rows:#?}");

@@ -1,9 +1,9 @@
 //! The lab's row of cards, an arrow for each message in flight, and the table below them.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, app, lab, look, screen};
+use crate::screen::harness::{App, app, assert_screen_snapshot, lab, screen};
 use crate::screen::picture::busy_map::{Map, busy_run, led, map, opened};
 use crate::screen::picture::whole::played;
 use ratatui::layout::Rect;
@@ -12,7 +12,7 @@ use synod::catalog::PROTOCOLS;
 use synod::diagram::contents::ShownMessage;
 use synod::i18n::Language;
 use synod::model::{MessageId, NodeId};
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::pane::{Pane, Target};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
@@ -33,7 +33,7 @@ fn messages_by_row<'a>(app: &'a App, map: &Map) -> BTreeMap<u16, Vec<&'a ShownMe
     for (id, area) in &map.labels {
         rows.entry(area.y)
             .or_default()
-            .push(lab(app).cache.diagram.notes.iter().find(|it| it.id == id.0).unwrap());
+            .push(lab(app).cache.diagram.messages.iter().find(|it| it.id == id.0).unwrap());
     }
     rows
 }
@@ -61,13 +61,13 @@ fn has_arrow(app: &App, map: &Map, y: u16, message: &ShownMessage) -> bool {
 
 fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
     let has = |part: &str| text.contains(&*app.theme.ascii_fallback(part));
-    let is_acknowledgment = message.word.key == "message.raft.append-reply-yes";
+    let is_acknowledgment = message.label.key == "message.raft.append-reply-yes";
     if is_acknowledgment && has(app.catalog().get("lanes.heartbeat-reply")) {
         return true;
     }
 
     ["lane", "gist"].iter().any(|form| {
-        let label = app.catalog().fill(&format!("{}-{form}", message.word.key), &message.word.values);
+        let label = app.catalog().fill(&format!("{}-{form}", message.label.key), &message.label.arguments);
         let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();
         let first_word = app.theme.ascii_fallback(name.split(' ').next().unwrap());
 
@@ -102,7 +102,7 @@ fn is_cut_from(text: &str, label: &str, ellipsis: &str) -> bool {
 #[test]
 fn an_ellipsis_excuses_only_what_is_cut_from_the_label() {
     let app = crate::screen::harness::home_lab("raft", "<elect-leader> → c `x=12345` enter");
-    let message = &lab(&app).cache.diagram.notes[0];
+    let message = &lab(&app).cache.diagram.messages[0];
     for (row, is_right) in [
         ("● Append x=12345 ···▷", true),
         ("● Append x=12… ···▷", true),
@@ -155,9 +155,9 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
         hidden -= messages.len() * folded_rows(&text);
 
         // Of two copies with one number, only one may be delayed.
-        let copies = |id: u64| lab(app).cache.diagram.notes.iter().filter(move |copy| copy.id == id);
+        let copies = |id: u64| lab(app).cache.diagram.messages.iter().filter(move |copy| copy.id == id);
         assert!(
-            messages.iter().all(|it| it.word.key == messages[0].word.key),
+            messages.iter().all(|it| it.label.key == messages[0].label.key),
             "{text} has unlike messages: {case}"
         );
         if messages.iter().all(|it| copies(it.id).any(|copy| has_arrow(app, map, y, copy))) {
@@ -187,7 +187,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
     let mut seen = Seen::default();
-    let mut random = Numbers(93);
+    let mut random = Rng(93);
     for entry in PROTOCOLS {
         for seed in 0..by_tier(4, 60) {
             let protocol = entry.profile.name;
@@ -271,8 +271,8 @@ fn each_message_of_a_shared_row_can_be_clicked_and_dropped() {
     assert_eq!(rows.values().map(Vec::len).sum::<usize>(), 8, "{}", map.whole());
     for (y, messages) in rows {
         for message in messages {
-            let select = Action::Select(Pane::Next, Some(Target::Message(MessageId(message.id))));
-            assert_eq!(app.hit_map.at(lane(&map, message.to), y), Some(&UiCommand::Action(select)));
+            let select = LabCommand::Select(Pane::InFlight, Some(Target::Message(MessageId(message.id))));
+            assert_eq!(app.hit_map.at(lane(&map, message.to), y), Some(&UiCommand::LabCommand(select)));
         }
     }
 
@@ -306,7 +306,7 @@ fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
 #[test]
 fn a_label_travels_along_its_arrow_during_playback() {
     let mut app = led(&["request n1 a", "drop n1>n2"]);
-    let last = lab(&app).facts.messages.iter().max_by_key(|flight| flight.due).unwrap().letter.id();
+    let last = lab(&app).facts.messages.iter().max_by_key(|flight| flight.due).unwrap().message.id();
     press(&mut app, "+ p");
 
     let mut columns = Vec::new();
@@ -317,7 +317,7 @@ fn a_label_travels_along_its_arrow_during_playback() {
         assert!(!behind.contains('·') && !ahead.contains('─'), "{row}");
         columns.push(behind.chars().count());
         let time = app.wake_in().unwrap();
-        app.pass(time);
+        app.tick(time);
     }
     assert!(columns.is_sorted() && columns.first() < columns.last(), "{columns:?}");
 }
@@ -417,7 +417,11 @@ fn the_fate_of_an_entry_that_is_out_of_view_names_its_index() {
 fn matches_snapshots() {
     let partition = led(&["cut n1,n2 | n3,n4,n5", "request n1 x=1", "settle", "fire n5 election"]);
     for size in [SMALL, (120, 30), (160, 16), (40, 12)] {
-        look("lanes-partition", &partition, size);
+        assert_screen_snapshot("lanes-partition", &partition, size);
     }
-    look("lanes-nine-nodes", &opened(&["cluster paxos nodes=9", "request n1 X", "step 4"]), SMALL);
+    assert_screen_snapshot(
+        "lanes-nine-nodes",
+        &opened(&["cluster paxos nodes=9", "request n1 X", "step 4"]),
+        SMALL,
+    );
 }

@@ -1,14 +1,14 @@
 //! What the lab shows between the lanes and the words: entries and their fates, bands of ballots, and overlaps.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, session, words};
+use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, screen_prose, session};
 use crate::screen::picture::busy_map::layout;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::model::overview::Tone;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
@@ -231,7 +231,7 @@ fn an_overwritten_write_and_a_stale_read_take_the_spare_row() {
 #[test]
 fn the_loss_of_a_confirmed_write_is_never_hidden() {
     for seed in 0..by_tier(8, 80) {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let script = format!(
             "cluster passive nodes={} option=ack=none; isolate n1; write n1 y=7; kill n1; settle; wipe n1; \
              timeout n2{}",
@@ -255,12 +255,12 @@ fn the_loss_of_a_confirmed_write_is_never_hidden() {
 #[test]
 fn an_overwritten_entry_is_named_with_its_fate_until_the_next_key() {
     let mut app = home_lab("raft", "→*4 c enter →*4 x 1 c enter →*7 c enter →*4 x enter →*3");
-    let seen = words(&mut app, NARROW);
+    let seen = screen_prose(&mut app, NARROW);
     assert_eq!(seen.matches("t2 x=3 ✓ ◂ replaced t1 x=2").count(), 2, "{seen}");
     assert!(seen.contains("t1 x=2 lost, but never confirmed") && !seen.contains("is lost"), "{seen}");
 
     press(&mut app, "space");
-    assert!(!words(&mut app, NARROW).contains("◂ replaced"));
+    assert!(!screen_prose(&mut app, NARROW).contains("◂ replaced"));
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn entries_that_are_cut_off_are_named_too() {
 
 #[test]
 fn a_band_is_one_row_beside_separate_proposers() {
-    let seen = words(&mut home_lab("paxos", "→*2 5 c enter →*3"), NARROW);
+    let seen = screen_prose(&mut home_lab("paxos", "→*2 5 c enter →*3"), NARROW);
     assert!(
         seen.contains(
             "rejected X 1.n4 proposes X preempted promise sent promise sent promise sent 1.n5 wants Y"
@@ -323,7 +323,7 @@ fn futile_ballots_are_hidden_before_one_with_an_acceptance() {
     for timeouts in [2, 40] {
         let mut app = home_lab("paxos", &format!("→*3 space d d d t*{timeouts}"));
         for size in [NARROW, (120, 36)] {
-            let seen = words(&mut app, size);
+            let seen = screen_prose(&mut app, size);
             let newest = format!("{}.n4 wants X", timeouts + 1);
             assert!(seen.contains("accepted X 1.n4 proposes X") && seen.contains(&newest), "{seen}");
         }
@@ -340,19 +340,19 @@ fn a_value_that_is_only_learned_has_no_ballot_and_replaces_nothing() {
     for (language, replaced) in [(Language::En, "replaced"), (Language::Zh, "覆盖")] {
         let mut app = open(LOSING_VALUE, language);
         press(&mut app, "← space");
-        let seen = words(&mut app, NARROW);
+        let seen = screen_prose(&mut app, NARROW);
         assert!(seen.contains("n1 1.n1 a=1 ✓ jam=1 ✓ n2 1.n1 a=1 ✓ 2.n2 jam=1 ✓"), "{seen}");
         assert!(!seen.contains(replaced), "{seen}");
 
         press(&mut app, "1 k");
-        assert!(words(&mut app, NARROW).contains("n1 1.n1 a=1 1.n1 tea=1"));
+        assert!(screen_prose(&mut app, NARROW).contains("n1 1.n1 a=1 1.n1 tea=1"));
     }
 }
 
 #[test]
 fn the_printed_logs_tick_only_the_chosen_value() {
     let session = session("raft", &[], &LOSING_VALUE.split("; ").collect::<Vec<_>>());
-    let view = Placed { text: "logs".into(), column: 1 };
+    let view = LocatedText { text: "logs".into(), column: 1 };
     let logs = session.show(Some(&view), Language::En.catalog()).unwrap();
     let expected = ["n1 1=1.n1:a=1✓ 2=1.n1:tea=1 (jam=1✓)", "n2 1=1.n1:a=1✓ 2=2.n2:jam=1✓"];
     assert_eq!(logs.lines().take(2).collect::<Vec<_>>(), expected);
@@ -388,7 +388,7 @@ fn a_reported_ballot_keeps_its_band_and_is_the_one_that_an_answer_cites() {
     }
 
     press(&mut app, "w enter");
-    let text = words(&mut app, WIDE);
+    let text = screen_prose(&mut app, WIDE);
     assert!(text.contains("reported X from ballot 1.n5") && text.contains("· 22 n3 accepts X"), "{text}");
     press(&mut app, "esc `:goto 22` enter");
     assert!(screen(&mut app, WIDE).contains("has X in 1.n5"));

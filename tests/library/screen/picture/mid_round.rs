@@ -1,6 +1,6 @@
 //! What the picture shows when the user acts in the middle of a round. The walk checks the same rules on seeded keys.
 
-use crate::common::program::isolated;
+use crate::common::program::isolated_command;
 use crate::common::sessions::session;
 use crate::screen::course::lesson::screen;
 use crate::screen::driver::press;
@@ -94,7 +94,7 @@ fn an_exported_trail_keeps_the_crash_in_its_place() {
     std::fs::write(&file, lab(&app).session.script()).unwrap();
 
     let arguments = ["--lang", "en", "diagram", "--phases"];
-    let output = isolated(env!("CARGO_BIN_EXE_synod")).args(arguments).arg(file).output();
+    let output = isolated_command(env!("CARGO_BIN_EXE_synod")).args(arguments).arg(file).output();
     let text = String::from_utf8(output.unwrap().stdout).unwrap();
     assert!(text.find("crashed").unwrap() < text.find("is now chosen").unwrap(), "{text}");
 }
@@ -141,10 +141,10 @@ fn heartbeats_and_their_replies_share_a_row_among_other_messages() {
 #[test]
 fn space_delivers_a_message_before_a_heartbeat_timer_doubles_it() {
     let mut app = after("R →*4 W → → W → → W", WIDE);
-    assert!(matches!(lab(&app).session.present().next(), Some((Event::Fire(..), _))));
+    assert!(matches!(lab(&app).session.cluster().next_event(), Some((Event::Timeout(..), _))));
 
     press(&mut app, "space");
-    assert!(matches!(lab(&app).session.history().last().unwrap().event, Event::Deliver(_)));
+    assert!(matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_)));
 }
 
 #[test]
@@ -202,12 +202,12 @@ fn the_count_of_rejections_is_that_of_the_run() {
         let Some(Notice::Report(text)) = &lab(&app).notice else { continue };
 
         let history = lab(&app).session.history();
-        let mut cluster = history.start();
+        let mut cluster = history.initial_cluster();
         let mut rejections = std::collections::BTreeSet::new();
         for (index, moment) in history.path(history.cursor()).into_iter().enumerate() {
             let moment = history.moment(moment).unwrap();
             let step = cluster.apply(&moment.event, moment.time).unwrap();
-            let messages = step.letter.iter().chain(&step.sent).filter(|_| index >= first);
+            let messages = step.message.iter().chain(&step.sent).filter(|_| index >= first);
             rejections
                 .extend(messages.filter(|it| it.field("success") == Some(false.into())).map(|it| it.id()));
         }
@@ -241,7 +241,7 @@ fn playback_stops_at_every_rejection() {
         let shown_step = lab(&app).facts.step;
         while lab(&app).facts.step == shown_step {
             assert!(lab(&app).clock.playing);
-            app.pass(Duration::from_millis(200));
+            app.tick(Duration::from_millis(200));
         }
         seen.extend((2..=8).filter(|index| holds(&app, &format!("n2.next_index.n5 == {index}"))));
     }

@@ -1,22 +1,25 @@
 //! Compares the round tracker and the node table with the facts at every step of seeded random runs.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::harness::{app, screen, session};
 use synod::catalog::PROTOCOLS;
 use synod::diagram::overview;
 use synod::i18n::Language;
-use synod::model::overview::{Overview, Round, RoundState, Tone};
-use synod::model::{Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, PollAnswer, UiText, labels};
-use synod::protocol::paxos::ballots;
+use synod::model::overview::{Overview, RoundState, Tone, TrackedRound};
+use synod::model::{Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, UiText, VoteStatus, labels};
+use synod::protocol::paxos::paxos_record;
 use synod::sim::script::ScriptCommand;
 
 pub fn argument(text: &UiText, name: &str) -> Datum {
-    text.values.iter().find(|(known, _)| *known == name).map_or(Datum::Nothing, |(_, value)| value.clone())
+    text.arguments.iter().find(|(known, _)| *known == name).map_or(Datum::Nothing, |(_, value)| value.clone())
 }
 
-fn count(round: &Round) -> Option<(&'static str, usize, usize)> {
-    round.count.as_ref().map(|count| (count.key, count.parts[0].have, count.parts[0].needed))
+fn count(round: &TrackedRound) -> Option<(&'static str, usize, usize)> {
+    round
+        .quorum_progress
+        .as_ref()
+        .map(|count| (count.text_key, count.quorums[0].agreed, count.quorums[0].needed))
 }
 
 /// Every column that is named after a fact shows that fact, and every tile shows its log entry.
@@ -28,7 +31,7 @@ fn check_table(overview: &Overview, facts: &Facts) {
             ["term", "vote", "commit", "promise", "decided", "view", "number", "applied", "balance"]
                 .contains(&it.id)
         }) {
-            let field = facts.profile.fields.iter().find(|field| field.word == column.id).unwrap();
+            let field = facts.profile.fields.iter().find(|field| field.why_name == column.id).unwrap();
             let value = if node.up || field.is_on_disk() { node.read(field.whole()) } else { Datum::Nothing };
             assert_eq!(catalog.format(&column.cells[index].text), value.to_string(), "{}", column.id);
         }
@@ -37,13 +40,13 @@ fn check_table(overview: &Overview, facts: &Facts) {
             let (tile, entry) = (&column.tiles[index], log.entry(column.position).filter(|it| !it.is_hole()));
             assert_eq!(tile.is_some(), entry.is_some());
             let Some((tile, entry)) = tile.as_ref().zip(entry) else { continue };
-            let committed = facts.profile.committed.is_some() && node.is_final(column.position);
+            let committed = facts.profile.commit_field.is_some() && node.knows_committed(column.position);
             assert_eq!(tile.committed, committed);
             // A decided slot shows the decision, which may differ from what the node once accepted.
             if let Some(command) =
-                entry.command.as_deref().filter(|it| *it != "–" && (!committed || entry.serial == 0))
+                entry.command.as_deref().filter(|it| *it != "–" && (!committed || entry.request_number == 0))
             {
-                assert_eq!(catalog.format(&tile.text), labels::command(command));
+                assert_eq!(catalog.format(&tile.text), labels::short_command(command));
             }
         }
     }
@@ -51,20 +54,24 @@ fn check_table(overview: &Overview, facts: &Facts) {
 
 /// The number of nodes that the protocol's own poll counts as having agreed, and the quorum.
 fn polled(node: &NodeFacts, facts: &Facts) -> (usize, usize) {
-    let poll = (facts.profile.poll)(node, facts).unwrap();
-    (poll.stances.iter().filter(|answer| **answer == PollAnswer::Yes).count(), poll.needed)
+    let poll = (facts.profile.vote_collection)(node, facts).unwrap();
+    (poll.votes.iter().filter(|answer| **answer == VoteStatus::Yes).count(), poll.needed)
 }
 
-fn check_round(round: &Round, facts: &Facts) {
-    let Some(node) = round.node.and_then(|node| facts.node(node)) else { return };
+fn check_round(round: &TrackedRound, facts: &Facts) {
+    let Some(node) = round.owner.and_then(|node| facts.node(node)) else { return };
     let index = if let Datum::Number(index) = argument(&round.title, "index") { index } else { 0 };
     let those = |is: &dyn Fn(&NodeFacts) -> bool| facts.nodes.iter().filter(|node| is(node)).count();
     let knows = |node: &NodeFacts| {
-        if index > 0 { node.is_final(index) } else { node.status.doing == Activity::Knows }
+        if index > 0 { node.knows_committed(index) } else { node.status.activity == Activity::Decided }
     };
     let Some((key, have, needed)) = count(round) else {
-        if round.state == RoundState::Done && facts.profile.committed.is_some() {
-            assert!(if index > 0 { node.is_final(index) } else { node.status.doing == Activity::Leads });
+        if round.state == RoundState::Done && facts.profile.commit_field.is_some() {
+            assert!(if index > 0 {
+                node.knows_committed(index)
+            } else {
+                node.status.activity == Activity::Leading
+            });
         }
         return;
     };
@@ -79,13 +86,15 @@ fn check_round(round: &Round, facts: &Facts) {
         ("tracker.count-copies", _) => {
             let Some(Datum::PerNode(matched)) = node.field("match_index") else { panic!("no matchIndex") };
             assert_eq!(have, those(&|other| other.id == node.id || matched.get(other.id) >= index));
-            assert!(!node.is_final(index) && needed == facts.config.quorum());
+            assert!(!node.knows_committed(index) && needed == facts.config.quorum());
         }
         ("tracker.count-accepted", Datum::Ballot(ballot)) => {
-            let voters = ballots(&facts.ledger).accepted.get(Ballot::key(ballot));
+            let voters = paxos_record(&facts.safety).accepted.get(Ballot::to_key(ballot));
             assert_eq!(have, voters.map_or(0, |all| all[0].1.len()));
         }
-        ("tracker.count-accepted", _) => assert!(have >= polled(node, facts).0 && !node.is_final(index)),
+        ("tracker.count-accepted", _) => {
+            assert!(have >= polled(node, facts).0 && !node.knows_committed(index))
+        }
         ("tracker.count-know", _) => assert_eq!(have, those(&knows)),
         ("tracker.count-acks", _) => {
             let has_write = |it: &NodeFacts| {
@@ -122,19 +131,21 @@ fn tracker_and_table_agree_with_the_facts() {
     {
         let name = entry.profile.name;
         let mut run = session(name, &[], &[&format!("cluster {name} nodes={} seed={seed}", 3 + seed % 3)]);
-        let (mut numbers, mut counts) = (Numbers(seed), 0);
+        let (mut rng, mut counts) = (Rng(seed), 0);
         for _ in 0..120 {
-            let (before, enabled) = (run.facts(), run.present().enabled());
-            let node = before.newest_leader().unwrap_or(&before.nodes[numbers.below(before.nodes.len())]).id;
-            let request =
-                Event::Request(node, (entry.profile.wish)(before.clients.len() as usize + 1).as_str().into());
-            let next = run.present().next().map(|(event, _)| event);
-            let event = match numbers.below(12) {
+            let (before, enabled) = (run.facts(), run.cluster().enabled_events());
+            let node = before.newest_leader().unwrap_or(&before.nodes[rng.below(before.nodes.len())]).id;
+            let request = Event::Request(
+                node,
+                (entry.profile.default_command)(before.clients.len() as usize + 1).as_str().into(),
+            );
+            let next = run.cluster().next_event().map(|(event, _)| event);
+            let event = match rng.below(12) {
                 0 => request,
-                1 | 2 => enabled[numbers.below(enabled.len())].clone(),
+                1 | 2 => enabled[rng.below(enabled.len())].clone(),
                 _ => next.unwrap_or(request),
             };
-            if run.act(&event, &mut |_| {}).is_err() {
+            if run.apply(&event, &mut |_| {}).is_err() {
                 continue;
             }
             let (history, facts) = (run.history(), run.facts());
@@ -144,8 +155,8 @@ fn tracker_and_table_agree_with_the_facts() {
             counts += overview.rounds.iter().filter_map(count).count();
             if name == "paxos" {
                 let is_chosen =
-                    overview.table.grid.columns.iter().any(|it| matches!(it.total, Some((_, Tone::Good))));
-                assert_eq!(is_chosen, !ballots(&facts.ledger).chosen.is_empty());
+                    overview.table.grid.columns.iter().any(|it| matches!(it.footer, Some((_, Tone::Good))));
+                assert_eq!(is_chosen, !paxos_record(&facts.safety).chosen.is_empty());
             }
         }
         assert!(counts > 0 || seed > 1, "{name}: no count was checked");
@@ -178,29 +189,31 @@ pub fn voter_sets(node: &NodeFacts) -> Vec<NodeSet> {
 fn check_configurations(overview: &Overview, facts: &Facts) -> usize {
     let column = overview.table.columns.iter().find(|column| column.id == "members").unwrap();
     for (node, cell) in facts.nodes.iter().zip(&column.cells) {
-        let names: Vec<String> = voter_sets(node).into_iter().map(|it| labels::brief(&it.into())).collect();
+        let names: Vec<String> =
+            voter_sets(node).into_iter().map(|it| labels::short_value(&it.into())).collect();
         assert_eq!(Language::En.catalog().format(&cell.text), names.join(" + "));
     }
-    let counts = overview.rounds.iter().filter_map(|round| Some((round, round.count.as_ref()?)));
+    let counts = overview.rounds.iter().filter_map(|round| Some((round, round.quorum_progress.as_ref()?)));
     for (round, count) in counts.clone() {
-        let node = facts.node(round.node.unwrap()).unwrap();
+        let node = facts.node(round.owner.unwrap()).unwrap();
         let agreed =
             match (argument(&round.title, "index"), node.field("match_index"), node.field("votes_granted")) {
                 (Datum::Number(index), Some(Datum::PerNode(matched)), _) => {
-                    facts.config.all().filter(|it| *it == node.id || matched.get(*it) >= index).collect()
+                    facts.config.node_ids().filter(|it| *it == node.id || matched.get(*it) >= index).collect()
                 }
                 (.., Some(Datum::Nodes(votes))) => votes,
                 other => panic!("unchecked count {other:?}"),
             };
-        let expected =
-            voter_sets(node).into_iter().map(|voters| (agreed.among(voters).len(), voters.len() / 2 + 1));
-        assert!(count.parts.iter().map(|part| (part.have, part.needed)).eq(expected), "{round:?}");
+        let expected = voter_sets(node)
+            .into_iter()
+            .map(|voters| (agreed.intersection(voters).len(), voters.len() / 2 + 1));
+        assert!(count.quorums.iter().map(|part| (part.agreed, part.needed)).eq(expected), "{round:?}");
         assert!(
-            count.parts.iter().any(|part| part.have < part.needed),
+            count.quorums.iter().any(|part| part.agreed < part.needed),
             "a phase ends with its quorum: {round:?}"
         );
     }
-    counts.filter(|(_, count)| count.parts.len() == 2).count()
+    counts.filter(|(_, count)| count.quorums.len() == 2).count()
 }
 
 #[test]
@@ -210,7 +223,7 @@ fn tracker_and_table_follow_membership_changes() {
         let joint = ["on", "off"][seed as usize % 2];
         let cluster = format!("cluster raft nodes=5 seed={seed} option=members=3 option=joint={joint}");
         let (mut run, mut random) =
-            (session("raft", &[], &[&cluster, "fire n1 election", "settle"]), Numbers(seed));
+            (session("raft", &[], &[&cluster, "fire n1 election", "settle"]), Rng(seed));
         for number in 0..120 {
             let node = 1 + random.below(5);
             let command = match random.below(24) {

@@ -1,13 +1,13 @@
 //! Candidates for the same term have colors of their own.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, drawn, home_lab, rows, theme};
+use crate::screen::harness::{App, home_lab, rows, screen_buffer, theme};
 use ratatui::style::Color;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 /// The color of each occurrence of a text, in reading order.
 fn colors(app: &App, text: &str) -> Vec<Color> {
-    let buffer = drawn(app, (120, 36));
+    let buffer = screen_buffer(app, (120, 36));
     let mut colors = Vec::new();
     for (row, y) in rows(&buffer).iter().zip(0..) {
         colors

@@ -4,9 +4,9 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
 use synod::i18n::Language;
 use synod::model::UiText;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 use synod::tui::lab::Notice;
-use synod::why::Past;
+use synod::why::CausalHistory;
 use synod::why::question::{self, Focus};
 
 const ELECTED: &str = "timeout n1; settle";
@@ -36,7 +36,7 @@ fn shown(app: &mut App) -> String {
 }
 
 fn printed(app: &App, view: &str) -> String {
-    lab(app).session.show(Some(&Placed { text: view.into(), column: 1 }), app.catalog()).unwrap()
+    lab(app).session.show(Some(&LocatedText { text: view.into(), column: 1 }), app.catalog()).unwrap()
 }
 
 /// Plays phases until a round stalls, and returns the notice.
@@ -58,7 +58,7 @@ fn answer(app: &App, words: &str) -> String {
 
     let questions = question::all(history, &lab.facts, focus);
     let asked = questions.iter().find(|question| app.catalog().format(&question.text).contains(words));
-    english(&asked.expect(words).answer(&mut Past::new(history), &lab.facts).says)
+    english(&asked.expect(words).answer(&mut CausalHistory::new(history), &lab.facts).sentences)
 }
 
 #[track_caller]
@@ -317,7 +317,7 @@ fn a_second_write_with_the_same_number_can_be_confirmed_too() {
 
 /// The text below the last column of the table.
 fn last_total(app: &App) -> String {
-    let (text, _) = lab(app).cache.overview.table.grid.columns.last().unwrap().total.clone().unwrap();
+    let (text, _) = lab(app).cache.overview.table.grid.columns.last().unwrap().footer.clone().unwrap();
     english(&[text])
 }
 
@@ -371,7 +371,7 @@ fn the_hint_offers_to_heal_a_slow_link() {
     let mut app = after("raft", &format!("{ELECTED}; slow n1>n2 400ms"));
     assert_says(&hint(&app), "Some links are slow");
     press(&mut app, "x enter");
-    assert!(lab(&app).facts.slow.is_empty());
+    assert!(lab(&app).facts.slow_links.is_empty());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! On a short screen, pending events move together so that the past of the current round stays in view.
 
 use crate::screen::driver::{key, press};
-use crate::screen::harness::{App, drawn, home_lab, render, rows};
+use crate::screen::harness::{App, home_lab, render, rows, screen_buffer};
 
 const SMALL: (u16, u16) = (80, 24);
 const WRITTEN: &str = "<elect-leader> <commit-write> →";
@@ -17,7 +17,7 @@ fn lanes(screen: Vec<String>) -> Vec<String> {
 }
 
 fn small_lanes(app: &App) -> Vec<String> {
-    lanes(rows(&drawn(app, SMALL)))
+    lanes(rows(&screen_buffer(app, SMALL)))
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn a_standing_wall_reaches_up_between_the_cards() {
     for start in ["<elect-leader>", WRITTEN] {
         let mut app = home_lab("raft", &format!("{start} x [in the minority]"));
         for _ in 0..4 {
-            let screen = rows(&drawn(&app, SMALL));
+            let screen = rows(&screen_buffer(&app, SMALL));
             assert!(screen.iter().any(|row| row.contains("voted n") && row.contains('┃')), "{screen:#?}");
             press(&mut app, "→");
         }
@@ -84,7 +84,7 @@ fn a_moving_message_is_an_arrowhead_and_no_further_sender() {
     while let Some(interval) = app.wake_in() {
         broadcasts
             .extend(lanes(rows(&render(&mut app))).into_iter().filter(|row| row.contains("RequestVote")));
-        app.pass(interval);
+        app.tick(interval);
     }
     assert!(broadcasts.iter().all(|row| row.matches('●').count() == 1), "{broadcasts:#?}");
     assert!(broadcasts.iter().any(|row| row.contains("·◀─")), "{broadcasts:#?}");

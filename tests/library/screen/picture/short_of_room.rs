@@ -1,7 +1,7 @@
 //! What a text of the picture keeps where it has too little room.
 
 use crate::screen::driver::press_without_frames;
-use crate::screen::harness::{NARROW, WIDE, app, screen, words};
+use crate::screen::harness::{NARROW, WIDE, app, screen, screen_prose};
 use crate::screen::words::next_key::{assert_says, from_home};
 use synod::i18n::Language;
 use synod::session::Session;
@@ -56,7 +56,7 @@ fn a_narrow_slot_keeps_its_ballots_while_they_compete() {
 
     let (session, stop) = Session::from_script(&format!("{script}; settle").replace("; ", "\n")).unwrap();
     assert!(stop.is_none(), "{stop:?}");
-    let shown = words(&mut app(session, Language::En), WIDE);
+    let shown = screen_prose(&mut app(session, Language::En), WIDE);
     assert!(shown.contains("1.n1 1.n1") && shown.contains("2.n2 2.n2"), "{shown}");
 }
 

@@ -1,6 +1,6 @@
 //! Screens in which one text used to cut into another. Every frame passes the painter's guard against that.
 
-use crate::screen::course::lesson::{home, learn, screen};
+use crate::screen::course::lesson::{home, lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::tui::app::State;
@@ -50,7 +50,7 @@ fn a_wall_spares_the_letter_of_a_side() {
 
 #[test]
 fn a_legend_that_is_too_long_for_the_screen_is_not_clipped() {
-    let mut state = State { size: (60, 20), ..learn("raft-retry", 0, "", Language::En) };
+    let mut state = State { size: (60, 20), ..lesson_after("raft-retry", 0, "", Language::En) };
     press(&mut state, "enter pgdn");
     let shown = screen(&mut state, (60, 20)).join("\n");
     assert!(shown.contains("message sent earlier"), "{shown}");

@@ -1,13 +1,13 @@
 //! The round tracker: its slots, the round that it shows, and rounds that fail or are overtaken.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, WIDE, app, home_lab, lab, node, session, shown, words};
+use crate::screen::harness::{App, WIDE, app, home_lab, lab, narrow_screen, node, screen_prose, session};
 use crate::screen::picture::whole::played;
 use synod::i18n::Language;
 
 /// The tracker at 80x24, with single blanks.
 fn tracker(app: &mut App) -> String {
-    shown(app).lines().nth(1).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
+    narrow_screen(app).lines().nth(1).unwrap().split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -50,9 +50,9 @@ fn every_phase_that_counts_replies_is_seen_with_full_slots() {
 #[test]
 fn selecting_a_node_shows_its_own_round() {
     let mut app = played("cluster paxos nodes=5", "→*2 5 c enter →*3 5");
-    assert_eq!(lab(&app).tracked_rounds(1)[0].node, Some(node(5)));
+    assert_eq!(lab(&app).tracked_rounds(1)[0].owner, Some(node(5)));
     press(&mut app, "1");
-    assert_eq!(lab(&app).tracked_rounds(1)[0].node, Some(node(1)));
+    assert_eq!(lab(&app).tracked_rounds(1)[0].owner, Some(node(1)));
 }
 
 #[test]
@@ -76,7 +76,7 @@ fn the_repair_of_a_wiped_log_is_confirmed_only_when_the_reply_arrives() {
 fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
     let lines = ["request n1 n2-=30 n3+=30", "step 4", "cut n1 | n2,n3", "run 1s"];
     let mut app = app(session("two-phase-commit", &["abort-alone"], &lines), Language::En);
-    let shown = words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, WIDE);
     assert!(shown.contains("VIOLATED: Atomicity"), "{shown}");
     assert!(shown.contains("Commit ▸ ✗ n2 and n3 cannot commit it"), "{shown}");
 }
@@ -84,7 +84,7 @@ fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
 #[test]
 fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
     let lines = ["request n1 X", "step 3", "fire n1 retry", "deliver n1>n2 prepare", "deliver n1>n3 prepare"];
-    let shown = words(&mut app(session("paxos", &[], &lines), Language::En), WIDE);
+    let shown = screen_prose(&mut app(session("paxos", &[], &lines), Language::En), WIDE);
     assert!(
         shown.contains("promise in flight promise in flight 1.n1") && !shown.contains("preempted"),
         "{shown}"
@@ -94,7 +94,7 @@ fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
 #[test]
 fn the_tracker_shows_no_abort_that_no_node_has_seen() {
     let mut app = home_lab("two-phase-commit", "→ → 1 k");
-    let shown = words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, WIDE);
     assert!(shown.contains("Vote ▸ ✗ blocked"), "{shown}");
 }
 
@@ -102,7 +102,7 @@ fn the_tracker_shows_no_abort_that_no_node_has_seen() {
 fn a_candidate_for_a_term_that_has_a_leader_is_not_said_to_need_more_votes() {
     let deliveries =
         ["n1>n2", "n1>n4", "n2>n1", "n4>n1", "n3>n2", "n2>n3"].map(|link| format!("`:deliver {link}` enter"));
-    let shown = words(&mut home_lab("raft", &format!("3 t 1 t {}", deliveries.join(" "))), (120, 36));
+    let shown = screen_prose(&mut home_lab("raft", &format!("3 t 1 t {}", deliveries.join(" "))), (120, 36));
     assert!(shown.contains("n3 is still a candidate for term 1, which n1 has already won"), "{shown}");
     assert!(!shown.contains("awaits 2 votes"), "{shown}");
 }
@@ -111,15 +111,15 @@ fn a_candidate_for_a_term_that_has_a_leader_is_not_said_to_need_more_votes() {
 fn in_a_split_vote_the_tracker_follows_the_explanation() {
     let mut app =
         played("cluster raft nodes=5; timeout n1; timeout n5; deliver n1>n2; deliver n5>n4; pause n3", "→*2");
-    assert!(shown(&mut app).contains("n1 has 2 votes"));
-    assert!(tracker(&mut app).contains("Votes n1 n2 [ ]"), "{}", shown(&mut app));
+    assert!(narrow_screen(&mut app).contains("n1 has 2 votes"));
+    assert!(tracker(&mut app).contains("Votes n1 n2 [ ]"), "{}", narrow_screen(&mut app));
 }
 
 /// The numbers of the nodes whose rounds get two rows.
 fn tracked(app: &App) -> Vec<u8> {
     let rounds = lab(app).tracked_rounds(2);
     assert_eq!(rounds.len(), usize::from(lab(app).tracker_rows()));
-    rounds.iter().map(|round| round.node.unwrap().number()).collect()
+    rounds.iter().map(|round| round.owner.unwrap().number()).collect()
 }
 
 #[test]
@@ -140,9 +140,9 @@ fn of_three_rivals_the_selected_and_the_newest_are_shown() {
 #[test]
 fn a_rejected_ballot_cannot_win_and_is_preempted_once_the_rejections_have_arrived() {
     let mut app = home_lab("paxos", "→*2 5 c enter →*3 4");
-    assert!(tracker(&mut app).contains("Propose X [ ] [ ] cannot win"), "{}", shown(&mut app));
+    assert!(tracker(&mut app).contains("Propose X [ ] [ ] cannot win"), "{}", narrow_screen(&mut app));
     press(&mut app, "`:deliver n1,n2,n3>n4` enter 4");
-    assert!(tracker(&mut app).contains("preempted"), "{}", shown(&mut app));
+    assert!(tracker(&mut app).contains("preempted"), "{}", narrow_screen(&mut app));
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn a_round_that_too_many_have_refused_awaits_nobody() {
             "Vote [ ] [ ] cannot commit",
         ),
     ] {
-        assert!(tracker(&mut app).contains(expected), "{}", shown(&mut app));
+        assert!(tracker(&mut app).contains(expected), "{}", narrow_screen(&mut app));
     }
 }
 
@@ -166,14 +166,18 @@ fn the_tracker_shows_the_request_that_the_words_are_about() {
         (played("cluster multi-paxos nodes=3", "→*3 c enter"), "n1's slot 2"),
         (played("cluster two-phase-commit nodes=3", "→*4 c enter → 1 k →"), "Txn 2"),
     ] {
-        assert!(tracker(&mut app).starts_with(expected), "{}", shown(&mut app));
+        assert!(tracker(&mut app).starts_with(expected), "{}", narrow_screen(&mut app));
     }
 }
 
 #[test]
 fn followers_that_reject_together_share_a_repair() {
     let mut app = home_lab("raft", "→*4 c enter →*3 c enter space k k 4 t →*3");
-    assert!(tracker(&mut app).starts_with("Repair n2, n3 and n5 Reject at index 2"), "{}", shown(&mut app));
+    assert!(
+        tracker(&mut app).starts_with("Repair n2, n3 and n5 Reject at index 2"),
+        "{}",
+        narrow_screen(&mut app)
+    );
 }
 
 #[test]
@@ -189,14 +193,14 @@ fn phases_that_a_bug_has_skipped_are_left_out() {
 fn an_entry_ends_with_the_leaders_mark_and_names_the_reply_where_that_fits() {
     let mut app = home_lab("raft", "→*4 c enter →");
     assert!(tracker(&mut app).ends_with("awaits 2 acks ▸ Mark committed"));
-    assert!(words(&mut app, WIDE).contains("awaits 2 acks ▸ Mark committed and reply"));
+    assert!(screen_prose(&mut app, WIDE).contains("awaits 2 acks ▸ Mark committed and reply"));
 
     let phases: Vec<&str> = lab(&app).tracked_round().unwrap().phases.iter().map(|it| &*it.key).collect();
     assert_eq!(phases, ["tracker.append", "tracker.replicate", "tracker.commit", "tracker.reply"]);
 
     press(&mut app, "→");
     assert!(tracker(&mut app).ends_with("▸ Mark committed and reply ✓"));
-    assert!(words(&mut app, (40, 12)).contains("▸ Reply ✓"));
+    assert!(screen_prose(&mut app, (40, 12)).contains("▸ Reply ✓"));
 
     let mut without_client = played("cluster raft nodes=3 option=leader_noop=on; timeout n1; settle", "");
     assert!(tracker(&mut without_client).ends_with("▸ Mark committed ✓"));

@@ -1,7 +1,9 @@
 //! The trail as it is drawn. `session/claims/steps/trail.rs` checks its rows against random runs.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, WIDE, home_lab, lab, look, screen, shown, unframed, until_quiet};
+use crate::screen::harness::{
+    App, NARROW, WIDE, assert_screen_snapshot, home_lab, lab, narrow_screen, screen, unframed, until_quiet,
+};
 use crate::screen::picture::whole::played;
 use std::time::Duration;
 use synod::i18n::Language;
@@ -19,15 +21,15 @@ fn row_count(app: &App) -> usize {
 
 #[test]
 fn rivals_a_failover_and_a_repair_are_drawn_as_in_a_textbook() {
-    look("trail-duel", &home_lab("paxos", "→*2 5 c enter →*3"), (120, 30));
-    look("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), WIDE);
-    look("trail-split", &home_lab("raft", "1 t 5 t 3 k →"), NARROW);
+    assert_screen_snapshot("trail-duel", &home_lab("paxos", "→*2 5 c enter →*3"), (120, 30));
+    assert_screen_snapshot("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), WIDE);
+    assert_screen_snapshot("trail-split", &home_lab("raft", "1 t 5 t 3 k →"), NARROW);
 
     let mut app = home_lab("raft", &format!("{WRITTEN} x 1 c enter →*7 c enter →"));
-    look("trail-partition", &app, NARROW);
+    assert_screen_snapshot("trail-partition", &app, NARROW);
     press(&mut app, "→*3 x enter →*3");
-    look("trail-repair", &app, NARROW);
-    look("trail-repair", &app, (200, 55));
+    assert_screen_snapshot("trail-repair", &app, NARROW);
+    assert_screen_snapshot("trail-repair", &app, (200, 55));
 }
 
 #[test]
@@ -41,8 +43,10 @@ fn of_the_futile_elections_of_a_minority_the_latest_are_drawn_and_the_others_cou
     for time_passes in ["`:run 3s` enter", "→*20"] {
         let mut app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
         let history = lab(&app).session.history();
-        let lines =
-            history.path(history.cursor()).into_iter().map(|id| history.moment(id).unwrap().line.to_string());
+        let lines = history
+            .path(history.cursor())
+            .into_iter()
+            .map(|id| history.moment(id).unwrap().command.to_string());
         let timeouts = lines.filter(|line| line.contains("election") && !line.contains("n1")).count();
 
         assert!(row_count(&app) <= 7);
@@ -76,7 +80,7 @@ fn a_futile_ballot_is_drawn_where_there_is_room_and_counted_elsewhere() {
         let wide = screen(&mut app, WIDE);
         assert!(wide.contains("Prepare(2.n4)") && !wide.contains(count), "{wide}");
 
-        let narrow = shown(&mut app);
+        let narrow = narrow_screen(&mut app);
         assert!(!narrow.contains("Prepare(2.n4)") && narrow.contains(count), "{narrow}");
     }
 }
@@ -97,7 +101,7 @@ fn both_compared_runs_draw_their_futile_attempts() {
 /// Asserts that the last row of the trail has the four replies to n1's write, and that the words are about them.
 #[track_caller]
 fn assert_shows_ignored_replies(app: &mut App) {
-    let text = shown(app);
+    let text = narrow_screen(app);
     assert!(
         text.contains("◀─ success ─────●") && text.contains("n1 ignores n2's, n3's, n4's and n5's"),
         "{text}"
@@ -110,8 +114,8 @@ fn the_replies_to_a_restarted_leader_arrive_in_a_phase_of_their_own_and_keep_the
     let mut app = home_lab("raft", &format!("{RESTARTED} →"));
     app.key(KeyCode::Right.into());
     while let Some(interval) = app.wake_in() {
-        assert!(shown(&mut app).contains("success"), "the replies vanish during the animation");
-        app.pass(interval);
+        assert!(narrow_screen(&mut app).contains("success"), "the replies vanish during the animation");
+        app.tick(interval);
     }
     assert_shows_ignored_replies(&mut app);
 
@@ -124,7 +128,7 @@ fn playback_shows_the_replies_to_a_restarted_leader() {
     let mut app = home_lab("raft", &format!("{RESTARTED} → f `automatic writes` enter p"));
     while !lab(&app).facts.messages.is_empty() {
         assert!(lab(&app).clock.playing);
-        app.pass(Duration::from_millis(50));
+        app.tick(Duration::from_millis(50));
     }
     assert_shows_ignored_replies(&mut app);
 }
@@ -155,12 +159,12 @@ fn only_the_rows_of_the_last_key_are_recent() {
 fn the_sentence_waits_for_its_messages() {
     let mut app = home_lab("paxos", "<send-proposal>");
     app.key(KeyCode::Right.into());
-    app.pass(Duration::from_millis(100));
-    let moving = shown(&mut app);
+    app.tick(Duration::from_millis(100));
+    let moving = narrow_screen(&mut app);
     assert!(moving.contains("no value chosen yet") && !moving.contains("is now chosen"), "{moving}");
 
     until_quiet(&mut app);
-    assert!(shown(&mut app).contains("X is now chosen"));
+    assert!(narrow_screen(&mut app).contains("X is now chosen"));
 }
 
 #[test]
@@ -193,7 +197,7 @@ fn a_promise_shows_its_report_even_if_it_is_late_or_long() {
 
 #[test]
 fn on_a_narrow_screen_the_labels_have_a_column() {
-    look("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), (44, 30));
+    assert_screen_snapshot("trail-votes", &home_lab("raft", &format!("{WRITTEN} k →*2 space")), (44, 30));
 }
 
 #[test]
@@ -203,11 +207,11 @@ fn the_map_stays_until_it_is_switched_off() {
         assert!(!screen(&mut app, size).contains("─▶"));
     }
     press(&mut app, "v [Map]");
-    assert!(shown(&mut app).contains("─ RequestVote ─▶"));
+    assert!(narrow_screen(&mut app).contains("─ RequestVote ─▶"));
 }
 
 #[test]
 fn idle_heartbeats_stay_on_the_lane_of_a_leader_between_two_close_ones() {
-    let text = shown(&mut played("cluster raft nodes=3; timeout n2; settle", "→*3"));
+    let text = narrow_screen(&mut played("cluster raft nodes=3; timeout n2; settle", "→*3"));
     assert!(text.contains("◷ heartbeats continue"), "{text}");
 }

@@ -3,7 +3,7 @@
 use crate::screen::course::{lesson, lost_task};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, until_quiet};
-use synod::diagram::Show;
+use synod::diagram::Visibility;
 use synod::diagram::contents::ShownMessage;
 use synod::i18n::Language;
 use synod::session::Session;
@@ -118,9 +118,10 @@ fn a_message_keeps_its_color_when_its_sender_follows_another_leader() {
     let hue_after = |script: &str| {
         let app = open(script);
         let facts = &lab(&app).facts;
-        let show = Show { terms: false, ..Show::all(facts.profile, facts.config.nodes) };
-        let reply = facts.messages.iter().find(|flight| flight.letter.kind().line == "append-reply").unwrap();
-        ShownMessage::of(&*reply.letter, facts, &show).hue
+        let show = Visibility { terms: false, ..Visibility::all(facts.profile, facts.config.nodes) };
+        let reply =
+            facts.messages.iter().find(|flight| flight.message.kind().script_name == "append-reply").unwrap();
+        ShownMessage::of(&*reply.message, facts, &show).hue
     };
     let sent = "raft; timeout n1; settle; fire n1 heartbeat; deliver n1>n3";
     assert_eq!(hue_after(sent), hue_after(&format!("{sent}; timeout n2; deliver n2>n3")));

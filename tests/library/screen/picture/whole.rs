@@ -1,9 +1,9 @@
 //! The lab's picture as a whole: four typical moments, and its layout in random runs.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::{press, press_without_frames};
-use crate::screen::harness::{App, NARROW, app, home_lab, lab, look, screen, session};
+use crate::screen::harness::{App, NARROW, app, assert_screen_snapshot, home_lab, lab, screen, session};
 use crate::screen::picture::busy_map::{layout, map, opened};
 use crate::screen::picture::lanes::{self, Seen};
 use ratatui::layout::Rect;
@@ -38,9 +38,9 @@ fn four_typical_moments_match_their_snapshots() {
         ("duel", played("cluster paxos nodes=5", "→*2 5 c enter →*3")),
         ("overlap", played(OVERLAP, "→")),
     ] {
-        look(&format!("moment-{name}"), &app, NARROW);
+        assert_screen_snapshot(&format!("moment-{name}"), &app, NARROW);
         press(&mut app, "L");
-        look(&format!("moment-{name}"), &app, NARROW);
+        assert_screen_snapshot(&format!("moment-{name}"), &app, NARROW);
     }
 }
 
@@ -64,7 +64,7 @@ fn without_blanks(text: &str) -> String {
     text.split_whitespace().collect()
 }
 
-fn random_keys(nodes: usize, random: &mut Numbers) -> String {
+fn random_keys(nodes: usize, random: &mut Rng) -> String {
     let node = 1 + random.below(nodes);
     match random.below(16) {
         0..3 => format!("{node} c enter"),
@@ -101,8 +101,8 @@ impl Audit {
         let map = map(app, size);
         lanes::check(app, &map, &mut self.lanes, &case);
 
-        if let Some(violation) = lab(app).facts.ledger.violations.last() {
-            let sentence = describe::broken(violation, app.catalog());
+        if let Some(violation) = lab(app).facts.safety.violations.last() {
+            let sentence = describe::violation(violation, app.catalog());
             let sentence = without_blanks(&app.theme.ascii_fallback(&sentence));
             assert!(without_blanks(&text).contains(&sentence), "the violation is cut: {case}");
             self.violations += 1;
@@ -112,7 +112,7 @@ impl Audit {
         let observations = &lab(app).cache.overview.table.grid.observations;
         if let Some(lost) = observations.iter().find(|it| it.nodes.is_empty()) {
             let forms = [lost.text.key.to_string(), format!("{}-short", lost.text.key)];
-            let mut sentences = forms.iter().map(|key| app.catalog().fill(key, &lost.text.values));
+            let mut sentences = forms.iter().map(|key| app.catalog().fill(key, &lost.text.arguments));
             assert!(
                 sentences.any(|it| text.contains(&*app.theme.ascii_fallback(&it))),
                 "{lost:?} is hidden: {case}"
@@ -132,7 +132,7 @@ impl Audit {
             words: [explanation, hint],
             cards: map.cards.iter().map(|(_, card)| *card).collect(),
             logs: layout.logs,
-            ballots: if lab(app).facts.profile.purpose.one {
+            ballots: if lab(app).facts.profile.liveness.is_single_decree {
                 lab(app).cache.overview.table.grid.len
             } else {
                 0
@@ -174,7 +174,7 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
     for (entry, seed) in
         PROTOCOLS.iter().flat_map(|entry| (0..by_tier(2, 27)).map(move |seed: u64| (entry, seed)))
     {
-        let random = &mut Numbers(seed);
+        let random = &mut Rng(seed);
         let name = entry.profile.name;
         let nodes = (1 + (4 + seed as usize * 4) % 9).max(if name == "two-phase-commit" { 2 } else { 1 });
         let mut run = session(name, &[], &[&format!("cluster {name} nodes={nodes} seed={seed}")]);

@@ -31,7 +31,7 @@ fn overlap<'a>(frame: &Frame<'a>) -> Option<(&'a Observation, Vec<&'a GridColumn
     // Bands have a title each. A table has all ballots in its first row.
     let table = frame.text(frame.layout.table);
     let row_of = |column: &GridColumn| {
-        let ballot = column.band.as_ref()?.ballot;
+        let ballot = column.ballot_summary.as_ref()?.ballot;
         let row = table.lines().position(|row| row.contains(&ballot.to_string()))?;
         (earlier..=later).contains(&ballot).then_some((ballot, row))
     };

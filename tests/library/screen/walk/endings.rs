@@ -26,12 +26,12 @@ pub const RULES: &[Rule] = &[
 fn is_heartbeat(message: &dyn AnyEnvelope) -> bool {
     let has_no_entries =
         matches!(message.field("entries"), Some(Datum::Entries(entries)) if entries.is_empty());
-    has_no_entries || message.kind().line == "heartbeat"
+    has_no_entries || message.kind().script_name == "heartbeat"
 }
 
 /// The request that a reply answers.
 fn request_of<'a>(reply: &dyn AnyEnvelope, frame: &Frame<'a>) -> Option<&'a dyn AnyEnvelope> {
-    frame.step(reply.step()).delivered().filter(|_| is_reply(reply))
+    frame.step(reply.sent_in_step()).delivered().filter(|_| is_reply(reply))
 }
 
 fn answers_heartbeat(reply: &dyn AnyEnvelope, frame: &Frame<'_>) -> bool {
@@ -41,9 +41,8 @@ fn answers_heartbeat(reply: &dyn AnyEnvelope, frame: &Frame<'_>) -> bool {
 /// Whether a reply answers a heartbeat that has data, such as a primary's state, which its receiver already had.
 fn answers_idle_repetition(reply: &dyn AnyEnvelope, frame: &Frame<'_>) -> bool {
     let Some(request) = request_of(reply, frame) else { return false };
-    let is_repetition =
-        matches!(frame.step(request.step()).step.event, Event::Fire(_, timer, _) if timer.beats);
-    is_repetition && frame.step(reply.step()).changes.is_empty()
+    let is_repetition = matches!(frame.step(request.sent_in_step()).step.event, Event::Timeout(_, timer, _) if timer.is_heartbeat);
+    is_repetition && frame.step(reply.sent_in_step()).changes.is_empty()
 }
 
 /// The sending counts as shown if it has a row now, or had one before the key during which the message arrived.
@@ -53,12 +52,13 @@ fn arrivals_are_drawn(frame: &Frame<'_>) -> Verdict {
 
     let is_watched = |raw: &&RawStep| {
         let Some(message) = raw.delivered() else { return false };
-        let is_denied_vote = message.kind().line == "vote-reply" && is_refusal(message);
+        let is_denied_vote = message.kind().script_name == "vote-reply" && is_refusal(message);
         let is_heartbeat_reply = answers_heartbeat(message, frame) || answers_idle_repetition(message, frame);
         let is_excepted = is_denied_vote || is_heartbeat(message) || is_heartbeat_reply;
 
         let is_new = raw.step.number > frame.before.facts.step;
-        !is_excepted && (places.contains_key(&message.step()) || (is_new && was_drawn(message.step())))
+        !is_excepted
+            && (places.contains_key(&message.sent_in_step()) || (is_new && was_drawn(message.sent_in_step())))
     };
     each(frame.steps.iter().filter(is_watched), |raw| {
         places.contains_key(&raw.step.number) || is_out_of_reach(raw.step.number, frame)
@@ -81,7 +81,7 @@ fn replies_to_restarted_nodes_stop(frame: &Frame<'_>) -> Verdict {
         let Some(request) = request_of(reply, frame).filter(|request| !is_heartbeat(*request)) else {
             return false;
         };
-        let since_request = &frame.steps[request.step() as usize..raw.step.number as usize];
+        let since_request = &frame.steps[request.sent_in_step() as usize..raw.step.number as usize];
         since_request.iter().any(|other| other.step.event == Event::Crash(reply.to()))
     };
     each(frame.new_steps().iter().filter(outlives_crash), |raw| {

@@ -9,7 +9,7 @@ use crate::screen::harness::{lab, render};
 use ratatui::buffer::Buffer;
 use ratatui::style::Style;
 use std::sync::Arc;
-use synod::model::overview::SlotsState;
+use synod::model::overview::ReplyBoxesState;
 
 /// Overwrites every occurrence of an ASCII text.
 fn replace(buffer: &mut Buffer, old: &str, new: &str) {
@@ -64,14 +64,14 @@ fn a_dim_row_for_a_change_of_the_last_key_is_false() {
 
 #[test]
 fn a_ballot_that_awaits_lost_promises_is_false() {
-    for (state, is_true) in [(SlotsState::Beaten, true), (SlotsState::Waiting, false)] {
+    for (state, is_true) in [(ReplyBoxesState::Unfillable, true), (ReplyBoxesState::Waiting, false)] {
         let mut app = User::after(Setting::large("paxos"), &[]).app;
         press(&mut app, "→ d");
         let before = Shown::by(lab(&app));
         press(&mut app, "d");
 
         let overview = Arc::make_mut(&mut app.screens.lab_mut().unwrap().cache.overview);
-        overview.rounds[0].slots.as_mut().unwrap().state = state;
+        overview.rounds[0].reply_boxes.as_mut().unwrap().state = state;
 
         let buffer = render(&mut app);
         let mut run = RawRun::new(lab(&app).session.history());

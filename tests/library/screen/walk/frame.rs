@@ -59,17 +59,17 @@ pub struct Frame<'a> {
 }
 
 pub fn is_refusal(message: &dyn AnyEnvelope) -> bool {
-    ["refuse", "no"].contains(&message.kind().line)
-        || message.field(message.kind().tells) == Some(Datum::Flag(false))
+    ["refuse", "no"].contains(&message.kind().script_name)
+        || message.field(message.kind().outcome_field) == Some(Datum::Flag(false))
 }
 
 pub fn is_reply(message: &dyn AnyEnvelope) -> bool {
-    let kind = message.kind().line;
+    let kind = message.kind().script_name;
     kind.ends_with("-reply") || ["promise", "accepted", "refuse", "yes", "no", "done"].contains(&kind)
 }
 
 pub fn argument(text: &UiText, name: &str) -> Datum {
-    text.values.iter().find(|(key, _)| *key == name).map_or(Datum::Nothing, |(_, value)| value.clone())
+    text.arguments.iter().find(|(key, _)| *key == name).map_or(Datum::Nothing, |(_, value)| value.clone())
 }
 
 /// Whether a text has this catalog key. A key that has left the catalog fails the test.
@@ -97,14 +97,14 @@ pub fn named(text: &UiText, name: &str) -> NodeSet {
 fn has_lost_writes(before: &NodeFacts, after: &NodeFacts) -> bool {
     let field = after.profile.fields.iter().find(|field| field.name == "writes");
     let writes = |node: &NodeFacts| node.read(field?.whole()).log().cloned();
-    writes(before).zip(writes(after)).is_some_and(|(old, new)| old.common(&new) < old.last_index())
+    writes(before).zip(writes(after)).is_some_and(|(old, new)| old.common_prefix_len(&new) < old.last_index())
 }
 
 impl RawStep {
     fn of(step: Step) -> RawStep {
         let mut changes = Vec::new();
         let mut has_effect = false;
-        if let Some((before, after)) = &step.change {
+        if let Some((before, after)) = &step.before_and_after {
             for field in after.profile.fields {
                 let (old, new) = (before.read(field.whole()), after.read(field.whole()));
                 has_effect |= old != new;
@@ -117,17 +117,17 @@ impl RawStep {
             if has_lost_writes(before, after) {
                 changes.push(("loss", String::new()));
             }
-            if before.status.doing != after.status.doing {
-                changes.push(("role", after.status.word.into()));
+            if before.status.activity != after.status.activity {
+                changes.push(("role", after.status.role_key.into()));
             }
-            if before.committed() != after.committed() {
-                changes.push(("commit", format!("{:?}", after.committed())));
+            if before.commit_progress() != after.commit_progress() {
+                changes.push(("commit", format!("{:?}", after.commit_progress())));
             }
         }
 
-        let contents = step.letter.as_ref().map(|message| {
+        let contents = step.message.as_ref().map(|message| {
             let values = message.fields().into_iter().map(|(_, value)| format!(" {value}"));
-            message.kind().line.to_string() + &values.collect::<String>()
+            message.kind().script_name.to_string() + &values.collect::<String>()
         });
         let sends_refusal = step.sent.iter().any(|reply| is_refusal(&**reply));
         RawStep { step, changes, has_effect, sends_refusal, contents: contents.unwrap_or_default() }
@@ -135,7 +135,7 @@ impl RawStep {
 
     /// The message that it delivered or dropped.
     pub fn message(&self) -> Option<&dyn AnyEnvelope> {
-        self.step.letter.as_deref().filter(|_| matches!(self.step.event, Event::Deliver(_) | Event::Drop(_)))
+        self.step.message.as_deref().filter(|_| matches!(self.step.event, Event::Deliver(_) | Event::Drop(_)))
     }
 
     pub fn delivered(&self) -> Option<&dyn AnyEnvelope> {
@@ -144,7 +144,7 @@ impl RawStep {
 
     /// The node that handled the event.
     pub fn node(&self) -> Option<NodeId> {
-        self.step.change.as_ref().map(|(node, _)| node.id)
+        self.step.before_and_after.as_ref().map(|(node, _)| node.id)
     }
 
     pub fn is_at(&self, nodes: NodeSet) -> bool {
@@ -168,7 +168,7 @@ impl RawStep {
 
 impl RawRun {
     pub fn new(history: &History) -> RawRun {
-        RawRun { cluster: history.start(), steps: Vec::new() }
+        RawRun { cluster: history.initial_cluster(), steps: Vec::new() }
     }
 
     pub fn follow(&mut self, history: &History) {
@@ -255,7 +255,7 @@ impl<'a> Frame<'a> {
     }
 
     pub fn in_flight(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
-        self.lab.facts.messages.iter().map(|flight| &*flight.letter)
+        self.lab.facts.messages.iter().map(|flight| &*flight.message)
     }
 
     /// The text in an area, with a line for each row.
@@ -281,7 +281,7 @@ impl<'a> Frame<'a> {
         let catalog = self.app.catalog();
         assert!(catalog.has(&text.key), "the catalog has no {}", text.key);
         let keys = [text.key.to_string(), format!("{}-short", text.key)];
-        keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.fill(key, &text.values)).collect()
+        keys.iter().filter(|key| catalog.has(key)).map(|key| catalog.fill(key, &text.arguments)).collect()
     }
 
     /// Whether an area has a text, in either form.

@@ -10,14 +10,14 @@ use super::LARGE;
 use super::findings::Findings;
 use super::rule::{ACTIVE, MULTI_PAXOS, PASSIVE, PAXOS, RAFT, TWO_PHASE_COMMIT};
 use super::user::{Fault, User};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::common::sessions::session;
 use crate::common::tier::in_parallel;
 use crate::screen::harness::{NARROW, WIDE, is_cut, lab};
 use std::ops::Range;
 use synod::i18n::Language;
-use synod::model::{Answer, NodeId};
+use synod::model::{NodeId, RequestStatus};
 
 /// Consecutive seeds take these in turn. Raft has the most options.
 const PROTOCOLS: [&str; 8] = [RAFT, PAXOS, MULTI_PAXOS, TWO_PHASE_COMMIT, RAFT, PASSIVE, ACTIVE, RAFT];
@@ -28,13 +28,13 @@ const MAX_OPEN_REQUESTS: usize = 3;
 
 struct Player {
     user: User,
-    random: Numbers,
+    random: Rng,
     changes_members: bool,
 }
 
 impl Player {
     fn new(seed: u64) -> Player {
-        let mut random = Numbers(seed);
+        let mut random = Rng(seed);
         let protocol = PROTOCOLS[seed as usize % PROTOCOLS.len()];
         let nodes = random.one_of(&[3, 3, 4, 5, 5, 6, 7]);
         let options = options(protocol, nodes, &mut random);
@@ -107,8 +107,8 @@ impl Player {
     }
 
     fn request(&mut self) -> Option<String> {
-        let requests = lab(&self.user.app).facts.clients.newest();
-        let open = requests.filter(|(_, request)| matches!(request.answer, Answer::Nothing)).count();
+        let requests = lab(&self.user.app).facts.clients.newest_first();
+        let open = requests.filter(|(_, request)| matches!(request.status, RequestStatus::Pending)).count();
         let to_any_node = format!("{} c", self.any_node().number());
         (open < MAX_OPEN_REQUESTS).then(|| self.random.one_of(&["c".into(), to_any_node]))
     }
@@ -131,7 +131,7 @@ impl Player {
 }
 
 /// Each option that a cluster of this size can have is set in one run of three.
-fn options(protocol: &str, nodes: usize, random: &mut Numbers) -> Vec<String> {
+fn options(protocol: &str, nodes: usize, random: &mut Rng) -> Vec<String> {
     let mut options = match protocol {
         RAFT => vec!["prevote=on".into(), "check_quorum=on".into(), format!("members={}", 3.max(nodes - 2))],
         PAXOS if nodes >= 5 => {

@@ -92,12 +92,13 @@ fn advice_among<'a>(keys: &[&str], frame: &Frame<'a>) -> Option<&'a UiText> {
 fn has_majority(frame: &Frame<'_>) -> Option<bool> {
     let facts = &frame.lab.facts;
     let voters = frame.voters_of(facts.nodes[0].id);
-    let agree = facts.config.all().all(|node| frame.voters_of(node) == voters);
+    let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);
 
     let has_separate_roles = facts.profile.name == PAXOS && voters.len() < facts.nodes.len();
-    let mut starters = facts.config.all().filter(|node| voters.contains(*node) != has_separate_roles);
+    let mut starters = facts.config.node_ids().filter(|node| voters.contains(*node) != has_separate_roles);
     let is_known = agree && WITH_MAJORITIES.contains(&facts.profile.name);
-    is_known.then(|| starters.any(|node| 2 * facts.connected_to(node).among(voters).len() > voters.len()))
+    is_known
+        .then(|| starters.any(|node| 2 * facts.connected_to(node).intersection(voters).len() > voters.len()))
 }
 
 fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
@@ -107,7 +108,7 @@ fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
 }
 
 fn is_stalled_for_good(frame: &Frame<'_>) -> bool {
-    frame.lab.session.present().next().is_none() && matches!(frame.lab.notice, Some(Notice::Stall(_)))
+    frame.lab.session.cluster().next_event().is_none() && matches!(frame.lab.notice, Some(Notice::Stall(_)))
 }
 
 /// One key helps if it leads to a majority, or to a new round in a whole network.
@@ -136,7 +137,7 @@ fn restarts_node_of_footer(frame: &Frame<'_>) -> Verdict {
     let offered = facts.down().iter().find(|node| frame.text(footer).contains(&offer(*node)))?;
 
     let voters = frame.voters_of(hinted);
-    let agree = facts.config.all().all(|node| frame.voters_of(node) == voters);
+    let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);
     let is_as_good = agree && !is_cut(frame.app) && voters.contains(offered) == voters.contains(hinted);
     is_as_good.then_some(offered == hinted)
 }
@@ -156,7 +157,9 @@ fn surplus_has_all_nodes(frame: &Frame<'_>) -> Verdict {
 
     let leader = facts.newest_leader()?.id;
     let is_alike = |node: &&NodeFacts| {
-        facts.arrives(leader, node.id) && node.epoch == first.epoch && node.field("log") == first.field("log")
+        facts.can_deliver(leader, node.id)
+            && node.epoch == first.epoch
+            && node.field("log") == first.field("log")
     };
     Some(facts.nodes.iter().filter(is_alike).all(|node| followers.contains(node.id)))
 }

@@ -6,7 +6,7 @@ use super::findings::Findings;
 use super::free_play::play_each;
 use super::user::User;
 use super::{HOME_LABS, Setting};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::screen::harness::{NARROW, WIDE, lab};
 use synod::i18n::Language;
@@ -25,7 +25,7 @@ fn setting(seed: u64) -> Setting {
 }
 
 fn play(seed: u64) -> Findings {
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut user = User::after(setting(seed), &[]);
     user.keys.push(format!("(seed {seed}: {:?})", setting(seed)));
 
@@ -39,10 +39,10 @@ fn play(seed: u64) -> Findings {
     user.findings.into_run()
 }
 
-fn make_move(user: &mut User, random: &mut Numbers) {
+fn make_move(user: &mut User, random: &mut Rng) {
     let facts = &lab(&user.app).facts;
     let node = random.one_of(&facts.nodes).id.number();
-    let leader = facts.nodes.iter().rfind(|node| node.up && node.status.doing == Activity::Leads);
+    let leader = facts.nodes.iter().rfind(|node| node.up && node.status.activity == Activity::Leading);
 
     let keys = match random.below(22) {
         0..3 => leader.map_or("c".into(), |leader| format!("{} c", leader.id.number())),

@@ -10,7 +10,7 @@ use super::rule::{
 use super::words::steps_behind;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
-use synod::model::overview::{RoundState, SlotsState};
+use synod::model::overview::{ReplyBoxesState, RoundState};
 use synod::model::{AnyEnvelope, Datum, Event, NodeId, NodeSet, Reason, UiText};
 use synod::tui::lab::Notice;
 
@@ -66,7 +66,7 @@ const POSITIONS: [&str; 5] = ["range", "slot", "transaction", "place", "number"]
 /// Whether a text would read differently without this argument.
 pub fn prints(text: &UiText, name: &str) -> bool {
     let mut other = text.clone();
-    for (_, value) in other.values.iter_mut().filter(|(known, _)| *known == name) {
+    for (_, value) in other.arguments.iter_mut().filter(|(known, _)| *known == name) {
         *value = Datum::Number(999);
     }
     Language::En.catalog().format(text) != Language::En.catalog().format(&other)
@@ -91,7 +91,7 @@ fn area_of_words(frame: &Frame<'_>) -> Rect {
 /// The steps that the words must cover. A violation and its cause take all their room, and a single row has only the
 /// outcome.
 fn steps_to_tell<'a>(frame: &Frame<'a>) -> &'a [RawStep] {
-    let has_violation = frame.new_steps().iter().any(|raw| !raw.step.broke.is_empty());
+    let has_violation = frame.new_steps().iter().any(|raw| !raw.step.violations.is_empty());
     let has_one_row = area_of_words(frame).height < 2;
     if has_violation || has_one_row || frame.keeps_words() { &[] } else { frame.new_steps() }
 }
@@ -148,7 +148,7 @@ fn fellows_are_named(frame: &Frame<'_>) -> Verdict {
 fn is_stated(raw: &RawStep, text: &UiText) -> bool {
     let is_confirmation = raw.delivered().is_some_and(is_reply) && prints(text, "from");
     let mut printed = ["match", "number"].into_iter().filter(|name| is_confirmation && prints(text, name));
-    printed.all(|name| raw.step.reasons.iter().any(|reason| reason.value(name) == argument(text, name)))
+    printed.all(|name| raw.step.reasons.iter().any(|reason| reason.argument(name) == argument(text, name)))
 }
 
 /// The numbers in a value such as `2` or `1–3, 5`.
@@ -178,7 +178,7 @@ fn covers(text: &UiText, name: &str, position: u64) -> bool {
 fn is_over(reason: &Reason, raw: &RawStep, frame: &Frame<'_>) -> bool {
     let applied = raw.node().and_then(|node| frame.lab.facts.nodes[node.index()].field("last_applied"));
     reason.rule.name == "hole"
-        && applied.is_some_and(|applied| numbers(&applied) >= numbers(&reason.value("slot")))
+        && applied.is_some_and(|applied| numbers(&applied) >= numbers(&reason.argument("slot")))
 }
 
 /// Two rules with the same outcome may share a sentence.
@@ -196,7 +196,7 @@ fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
     let mut cases = Vec::new();
     for raw in steps_to_tell(frame).iter().filter(|raw| !raw.changes.is_empty()) {
         for reason in raw.step.reasons.iter().filter(|reason| !is_over(reason, raw, frame)) {
-            let Some(name) = POSITIONS.into_iter().find(|name| reason.value(name).is_truthy()) else {
+            let Some(name) = POSITIONS.into_iter().find(|name| reason.argument(name).is_truthy()) else {
                 continue;
             };
             let is_about_it = |text: &&UiText| {
@@ -212,7 +212,7 @@ fn positions_are_covered(frame: &Frame<'_>) -> Verdict {
                 };
                 let is_covered =
                     |position| is_replaced(position) || about.iter().any(|text| covers(text, name, position));
-                cases.push(numbers(&reason.value(name)).into_iter().all(is_covered));
+                cases.push(numbers(&reason.argument(name)).into_iter().all(is_covered));
             }
         }
     }
@@ -255,7 +255,7 @@ fn counts_have_refusals(frame: &Frame<'_>) -> Verdict {
 
 /// A *veto* is a refusal in a round that needs every voter.
 pub fn is_veto(raw: &RawStep) -> bool {
-    !raw.changes.is_empty() && raw.step.sent.iter().any(|reply| reply.kind().line == "no")
+    !raw.changes.is_empty() && raw.step.sent.iter().any(|reply| reply.kind().script_name == "no")
 }
 
 fn veto_is_outcome(frame: &Frame<'_>) -> Verdict {
@@ -285,8 +285,8 @@ fn notice_names_all(frame: &Frame<'_>) -> Verdict {
     let verdicts = lists.filter_map(|text| {
         let owner = named(text, "node").iter().next()?;
         let mut rounds = frame.lab.cache.overview.rounds.iter();
-        let round = rounds.rfind(|round| round.node == Some(owner) && round.state != RoundState::Done)?;
-        let slots = round.slots.as_ref().filter(|slots| slots.state != SlotsState::Passed)?;
+        let round = rounds.rfind(|round| round.owner == Some(owner) && round.state != RoundState::Done)?;
+        let slots = round.reply_boxes.as_ref().filter(|slots| slots.state != ReplyBoxesState::PhaseEnded)?;
 
         // A transaction involves only some of the participants.
         let is_involved = |node: NodeId| {
@@ -297,7 +297,7 @@ fn notice_names_all(frame: &Frame<'_>) -> Verdict {
         let is_missing = |node: &NodeId| {
             *node != owner
                 && is_involved(*node)
-                && slots.groups.iter().all(|group| !group.filled.contains(node))
+                && slots.groups.iter().all(|group| !group.voters_in_reply_order.contains(node))
                 && !frame.in_flight().any(|reply| reply.from() == *node && reply.to() == owner)
         };
         let is_alike = |node: &NodeId| {
@@ -360,10 +360,11 @@ fn fellows_share_sentence(frame: &Frame<'_>) -> Verdict {
     let has_cause = outcomes.iter().any(|text| Language::En.catalog().format(text).ends_with('.'));
     outcomes.retain(|text| !has_cause && text.key.starts_with("rule.") && prints(text, "node"));
 
-    let broadcast = |text: &UiText| steps_behind(text, frame).first()?.delivered().map(AnyEnvelope::step);
+    let broadcast =
+        |text: &UiText| steps_behind(text, frame).first()?.delivered().map(AnyEnvelope::sent_in_step);
     let without_nodes = |text: &UiText| {
         let mut text = text.clone();
-        text.values.retain(|(name, _)| *name != "node");
+        text.arguments.retain(|(name, _)| *name != "node");
         Language::En.catalog().format(&text.with("node", NodeId::FIRST))
     };
     let pairs = (0..outcomes.len()).flat_map(|later| (0..later).map(move |earlier| (earlier, later)));

@@ -2,7 +2,7 @@
 
 use crate::common::sessions::session;
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, app, home_lab, lab, record_deliveries, words};
+use crate::screen::harness::{App, NARROW, app, home_lab, lab, record_deliveries, screen_prose};
 use synod::i18n::Language;
 
 const WRITE: &str = "→*4 c enter";
@@ -16,7 +16,7 @@ fn lab_of(protocol: &str, settings: &[(&str, &str)], keys: &str) -> App {
 
 #[track_caller]
 fn assert_says(app: &mut App, size: (u16, u16), right: &[&str], wrong: &[&str]) {
-    let seen = words(app, size);
+    let seen = screen_prose(app, size);
     assert!(right.iter().all(|text| seen.contains(text)), "{right:?} in {seen}");
     assert!(!wrong.iter().any(|text| seen.contains(text)), "{wrong:?} in {seen}");
 }
@@ -116,7 +116,7 @@ fn check_quorum_makes_no_news_of_the_replies_to_a_heartbeat() {
 
 #[test]
 fn without_a_proposer_the_hint_does_not_blame_the_majority() {
-    let shown = words(&mut home_lab("paxos", "4 k 5 k"), NARROW);
+    let shown = screen_prose(&mut home_lab("paxos", "4 k 5 k"), NARROW);
     assert!(shown.contains("No proposer is running. Press r to restart n5."), "{shown}");
 }
 
@@ -125,7 +125,7 @@ fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
     for (keys, phase) in [("→ k", "tracker.prepare"), ("→ k space", "tracker.vote")] {
         let app = lab_of("two-phase-commit", &[], keys);
         let round = lab(&app).tracked_round().unwrap();
-        assert_eq!(round.phases[round.current].key, phase);
+        assert_eq!(round.phases[round.current_phase].key, phase);
     }
 }
 

@@ -4,7 +4,7 @@ use super::frame::{Frame, argument, has_key, is_refusal, named};
 use super::rule::{PAXOS, RAFT, Rule, Verdict, each, rule, untidy};
 use super::tracker::tracked;
 use ratatui::layout::Rect;
-use synod::model::overview::{Round, RoundState, SlotsState};
+use synod::model::overview::{ReplyBoxesState, RoundState, TrackedRound};
 use synod::model::{Activity, AnyEnvelope, Event, NodeId, NodeSet, UiText};
 
 pub const RULES: &[Rule] = &[
@@ -31,7 +31,7 @@ pub const RULES: &[Rule] = &[
 ];
 
 /// The rounds of single-decree Paxos. Selecting a node can bring any of them into the tracker.
-fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
+fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
     let is_paxos = frame.lab.facts.profile.name == "paxos";
     frame
         .lab
@@ -39,42 +39,44 @@ fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a Round> + use<'a> {
         .overview
         .rounds
         .iter()
-        .map(Round::shown)
-        .filter(move |round| is_paxos && round.node.is_some())
+        .map(TrackedRound::round_to_show)
+        .filter(move |round| is_paxos && round.owner.is_some())
 }
 
-fn is_of(round: &Round, message: &dyn AnyEnvelope) -> bool {
+fn is_of(round: &TrackedRound, message: &dyn AnyEnvelope) -> bool {
     message.field("ballot") == Some(argument(&round.title, "ballot"))
 }
 
-fn has_own_phase(round: &Round, frame: &Frame<'_>) -> bool {
-    let phases =
-        frame.sent().filter(|message| is_of(round, *message)).map(|message| match message.kind().line {
+fn has_own_phase(round: &TrackedRound, frame: &Frame<'_>) -> bool {
+    let phases = frame.sent().filter(|message| is_of(round, *message)).map(|message| {
+        match message.kind().script_name {
             "prepare" => 0,
             "promise" | "refuse" => 1,
             "propose" | "accepted" => 2,
             _ => 3,
-        });
-    phases.max() == Some(round.current)
+        }
+    });
+    phases.max() == Some(round.current_phase)
 }
 
-fn shows_dead_owner(round: &Round, frame: &Frame<'_>) -> bool {
-    let is_down = !frame.lab.facts.nodes[round.node.unwrap().index()].up;
+fn shows_dead_owner(round: &TrackedRound, frame: &Frame<'_>) -> bool {
+    let is_down = !frame.lab.facts.nodes[round.owner.unwrap().index()].up;
     let has_messages = frame.in_flight().any(|message| is_of(round, message));
     match &round.state {
         RoundState::Stuck(why) if has_key(why, "tracker.down") => {
-            is_down && (has_messages || round.current == 3)
+            is_down && (has_messages || round.current_phase == 3)
         }
         RoundState::Stuck(why) if has_key(why, "tracker.abandoned") => {
-            round.current < 3 && (!is_down || !has_messages)
+            round.current_phase < 3 && (!is_down || !has_messages)
         }
         RoundState::Running => !is_down,
         _ => true,
     }
 }
 
-fn has_told_all(round: &Round, frame: &Frame<'_>) -> bool {
-    let is_decide = |message: &&dyn AnyEnvelope| message.kind().line == "decide" && is_of(round, *message);
+fn has_told_all(round: &TrackedRound, frame: &Frame<'_>) -> bool {
+    let is_decide =
+        |message: &&dyn AnyEnvelope| message.kind().script_name == "decide" && is_of(round, *message);
     let delivered = frame.steps.iter().filter_map(|raw| raw.delivered()).filter(is_decide).count();
     delivered > 0 && delivered == frame.sent().filter(is_decide).count()
 }
@@ -82,13 +84,16 @@ fn has_told_all(round: &Round, frame: &Frame<'_>) -> bool {
 /// One of the two rows may go to a ballot that is over, if the words are about it.
 fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
-    let working =
-        facts.nodes.iter().filter(|node| matches!(node.status.doing, Activity::Asks | Activity::Leads));
+    let working = facts
+        .nodes
+        .iter()
+        .filter(|node| matches!(node.status.activity, Activity::Campaigning | Activity::Leading));
     let working: NodeSet = working.map(|node| node.id).collect();
-    let shown: NodeSet = frame.lab.tracked_rounds(2).iter().filter_map(|round| round.node).collect();
+    let shown: NodeSet = frame.lab.tracked_rounds(2).iter().filter_map(|round| round.owner).collect();
 
-    let is_full = shown.len() == 2 && !shown.among(working).is_empty();
-    (facts.profile.name == PAXOS && !working.is_empty()).then(|| is_full || working.among(shown) == working)
+    let is_full = shown.len() == 2 && !shown.intersection(working).is_empty();
+    (facts.profile.name == PAXOS && !working.is_empty())
+        .then(|| is_full || working.intersection(shown) == working)
 }
 
 /// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.
@@ -96,7 +101,7 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
     let facts = &frame.lab.facts;
     let term = facts.nodes[candidate.index()].epoch;
     let is_vote = |message: &dyn AnyEnvelope| {
-        message.kind().line == "vote-reply"
+        message.kind().script_name == "vote-reply"
             && message.to() == candidate
             && message.epoch() == term
             && !is_refusal(message)
@@ -104,8 +109,8 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
     let replies = frame.steps.iter().filter_map(|raw| raw.delivered()).chain(frame.in_flight());
     let mut voters: NodeSet = replies.filter(|reply| is_vote(*reply)).map(|vote| vote.from()).collect();
 
-    for request in frame.in_flight().filter(|it| it.kind().line == "vote" && it.from() == candidate) {
-        let mut cluster = frame.lab.session.present().fork();
+    for request in frame.in_flight().filter(|it| it.kind().script_name == "vote" && it.from() == candidate) {
+        let mut cluster = frame.lab.session.cluster().fork();
         for event in [Event::Heal(None), Event::Restart(request.to()), Event::Deliver(request.id())] {
             if cluster.apply(&event, facts.time).is_ok_and(|step| step.sent.iter().any(|it| is_vote(&**it))) {
                 voters.insert(request.to());
@@ -114,46 +119,47 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
     }
     voters.insert(candidate);
     let members = frame.voters_of(candidate);
-    2 * voters.among(members).len() > members.len()
+    2 * voters.intersection(members).len() > members.len()
 }
 
 /// A voter that is still in an earlier term may yet lose entries, so its refusal is not certain.
 fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
-    let counts_votes = |round: &&Round| {
-        round.slots.as_ref().is_some_and(|slots| has_key(&round.phases[slots.phase], "tracker.votes"))
+    let counts_votes = |round: &&TrackedRound| {
+        round.reply_boxes.as_ref().is_some_and(|slots| has_key(&round.phases[slots.phase], "tracker.votes"))
     };
     each(tracked(frame).filter(counts_votes), |round| {
-        let candidate = round.node.unwrap();
+        let candidate = round.owner.unwrap();
         let is_open = |request: &dyn AnyEnvelope| {
             request.from() == candidate && frame.lab.facts.nodes[request.to().index()].epoch < request.epoch()
         };
-        match round.slots.as_ref().map(|slots| slots.state) {
-            Some(SlotsState::Waiting) => frame.in_flight().any(is_open) || can_win(candidate, frame),
-            Some(SlotsState::Beaten) => !can_win(candidate, frame),
+        match round.reply_boxes.as_ref().map(|slots| slots.state) {
+            Some(ReplyBoxesState::Waiting) => frame.in_flight().any(is_open) || can_win(candidate, frame),
+            Some(ReplyBoxesState::Unfillable) => !can_win(candidate, frame),
             _ => true,
         }
     })
 }
 
 /// Each round in the tracker, with its row.
-fn rows<'a>(frame: &Frame<'a>) -> impl Iterator<Item = (&'a Round, Rect)> + use<'a> {
+fn rows<'a>(frame: &Frame<'a>) -> impl Iterator<Item = (&'a TrackedRound, Rect)> + use<'a> {
     let area = frame.layout.tracker;
     frame.lab.tracked_rounds(area.height).into_iter().zip(area.rows())
 }
 
 /// A candidate votes for itself. Every other vote is a reply, even if that is lost or its sender is down.
 fn split_votes_have_a_majority(frame: &Frame<'_>) -> Verdict {
-    let is_beaten =
-        |round: &Round| round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Beaten);
-    let lacks_majority = |round: &Round| {
+    let is_beaten = |round: &TrackedRound| {
+        round.reply_boxes.as_ref().is_some_and(|slots| slots.state == ReplyBoxesState::Unfillable)
+    };
+    let lacks_majority = |round: &TrackedRound| {
         let is_vote = |message: &&dyn AnyEnvelope| {
-            ["vote", "vote-reply"].contains(&message.kind().line)
+            ["vote", "vote-reply"].contains(&message.kind().script_name)
                 && !is_refusal(*message)
                 && argument(&round.title, "term") == message.epoch().into()
         };
         let voters: NodeSet = frame.sent().filter(is_vote).map(|vote| vote.from()).collect();
-        let members = frame.voters_of(round.node.unwrap());
-        2 * voters.among(members).len() <= members.len()
+        let members = frame.voters_of(round.owner.unwrap());
+        2 * voters.intersection(members).len() <= members.len()
     };
 
     let elections = rows(frame).filter(|(round, _)| has_key(&round.title, "tracker.election-of"));
@@ -170,13 +176,14 @@ fn entries_are_only_marked(frame: &Frame<'_>) -> Verdict {
 }
 
 fn words_agree_on_election(frame: &Frame<'_>) -> Verdict {
-    let is_beaten =
-        |round: &&Round| round.slots.as_ref().is_some_and(|slots| slots.state == SlotsState::Beaten);
-    let beaten: NodeSet = tracked(frame).filter(is_beaten).filter_map(|round| round.node).collect();
+    let is_beaten = |round: &&TrackedRound| {
+        round.reply_boxes.as_ref().is_some_and(|slots| slots.state == ReplyBoxesState::Unfillable)
+    };
+    let beaten: NodeSet = tracked(frame).filter(is_beaten).filter_map(|round| round.owner).collect();
     let counts = frame
         .lab
         .explanation_texts()
         .into_iter()
         .filter(|text| has_key(text, "rule.raft.votes-missing.outcome"));
-    each(counts, |count| named(&count, "node").among(beaten).is_empty())
+    each(counts, |count| named(&count, "node").intersection(beaten).is_empty())
 }

@@ -39,7 +39,7 @@ fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {
     let keys = [("status.leader", "node"), ("status.primary", "names")];
     let (_, name) = keys.into_iter().find(|(key, _)| has_key(second, key))?;
 
-    let epoch = match &first.values[0].1 {
+    let epoch = match &first.arguments[0].1 {
         Datum::Ballot(ballot) => ballot.round.into(),
         number => number.clone(),
     };
@@ -70,7 +70,7 @@ fn wall_counts_voters(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
     let row = wall_row(frame)?;
     let voters = frame.voters_of(facts.nodes[0].id);
-    let agree = facts.config.all().all(|node| frame.voters_of(node) == voters);
+    let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);
     each(totals(row, frame).into_iter().filter(|_| agree), |all| all == voters.len())
 }
 
@@ -81,7 +81,7 @@ fn wall_has_no_count(frame: &Frame<'_>) -> Verdict {
 }
 
 fn preempted(overview: &Overview) -> Vec<Ballot> {
-    let bands = overview.table.grid.columns.iter().filter_map(|column| column.band.as_ref());
+    let bands = overview.table.grid.columns.iter().filter_map(|column| column.ballot_summary.as_ref());
     let preempted =
         bands.filter(|band| band.outcome.as_ref().is_some_and(|it| has_key(&it.text, "observed.preempted")));
     preempted.map(|band| band.ballot).collect()
@@ -93,8 +93,8 @@ fn tracker_agrees_with_bands(frame: &Frame<'_>) -> Verdict {
     let of_preempted = rows.filter(|(round, _)| {
         preempted.iter().any(|ballot| argument(&round.title, "ballot") == (*ballot).into())
     });
-    each(of_preempted.filter_map(|(round, row)| Some((round.slots.as_ref()?, row))), |(slots, row)| {
-        let awaits = |key| UiText::plain(key).with("missing", slots.groups[0].missing());
+    each(of_preempted.filter_map(|(round, row)| Some((round.reply_boxes.as_ref()?, row))), |(slots, row)| {
+        let awaits = |key| UiText::plain(key).with("missing", slots.groups[0].empty_count());
         !["tracker.awaits-promises", "tracker.awaits-acceptances"]
             .into_iter()
             .any(|key| frame.shows(row, &awaits(key)))
@@ -108,6 +108,6 @@ fn bands_are_inside(frame: &Frame<'_>) -> Verdict {
     if grid.observations.iter().any(|remark| remark.nodes.is_empty() && frame.shows(edge, &remark.text)) {
         return None;
     }
-    let has_bands = grid.columns.iter().any(|column| column.band.is_some());
+    let has_bands = grid.columns.iter().any(|column| column.ballot_summary.is_some());
     has_bands.then(|| !frame.text(edge).contains(char::is_alphanumeric))
 }

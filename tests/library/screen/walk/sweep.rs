@@ -14,7 +14,7 @@ use crate::screen::keys::help_pages;
 use crate::screen::picture::torn_text::{RAFT_WRITE, from_home};
 use picture::Picture;
 use synod::i18n::Language;
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update};
 use synod::tui::lab::keys::ROWS;
 use synod::tui::lab::overlay::Overlay;
@@ -69,11 +69,11 @@ enum Opening {
 
 /// Whether a command only shows something, and leaves the run alone.
 fn is_opening(command: &UiCommand) -> bool {
-    use Action::{
+    use LabCommand::{
         Groups, Links, Logs, Menu, Prompt, Request, ToggleHistory, ToggleMap, TogglePane, TogglePrintedView,
         ToggleSequence, ToggleTimeline,
     };
-    let UiCommand::Action(action) = command else { return false };
+    let UiCommand::LabCommand(action) = command else { return false };
     matches!(
         action,
         Menu(_) | Prompt(..) | Request | Links | Groups | Logs | TogglePane(_) | TogglePrintedView(_)

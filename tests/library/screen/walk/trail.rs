@@ -102,8 +102,8 @@ fn replies_have_requests(frame: &Frame<'_>) -> Verdict {
     let places = places(frame);
     let messages = places.iter().filter_map(|(number, row)| Some((frame.step(*number).message()?, row)));
     each(messages.filter(|(message, _)| is_reply(*message)), |(reply, row)| {
-        places.get(&reply.step()).is_some_and(|request| request <= row)
-            || is_out_of_reach(reply.step(), frame)
+        places.get(&reply.sent_in_step()).is_some_and(|request| request <= row)
+            || is_out_of_reach(reply.sent_in_step(), frame)
     })
 }
 
@@ -111,18 +111,18 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
     let mut broadcasts: BTreeMap<(u64, &str), Vec<usize>> = BTreeMap::new();
     for (raw, row) in drawn(frame) {
         if let Some(request) = raw.message().filter(|it| !is_reply(*it)) {
-            broadcasts.entry((request.step(), &raw.contents)).or_default().push(row);
+            broadcasts.entry((request.sent_in_step(), &raw.contents)).or_default().push(row);
         }
     }
 
     let rows = &frame.lab.cache.trail.rows;
     let parts = frame.steps.iter().filter_map(|raw| {
         let message = raw.message()?;
-        Some((raw, message, broadcasts.get(&(message.step(), &raw.contents))?))
+        Some((raw, message, broadcasts.get(&(message.sent_in_step(), &raw.contents))?))
     });
     each(parts, |(raw, message, indexes)| {
         let has_mark = |index: &usize| rows[*index].arrows.iter().any(|it| it.message.id == message.id().0);
-        let was_down = || was_down_at(message.to(), message.step(), frame);
+        let was_down = || was_down_at(message.to(), message.sent_in_step(), frame);
         let is_dead = |index: &usize| {
             raw.delivered().is_none() && rows[*index].down.contains(message.to()) && was_down()
         };
@@ -135,9 +135,9 @@ fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
     let rows = &frame.lab.cache.trail.rows;
     let places = places(frame);
     let verdicts = drawn(frame).into_iter().filter_map(|(raw, row)| {
-        let cause = raw.delivered()?.step();
+        let cause = raw.delivered()?.sent_in_step();
         let cause_row = &rows[*places.get(&cause)?];
-        let down = cause_row.down.among(rows[row].down);
+        let down = cause_row.down.intersection(rows[row].down);
         if frame.step(cause).message().is_some() || down.is_empty() {
             return None;
         }
@@ -149,15 +149,15 @@ fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
 }
 
 fn was_down_at(node: NodeId, step: u64, frame: &Frame<'_>) -> bool {
-    let changes = frame.steps[..step as usize].iter().filter_map(|raw| raw.step.change.as_ref());
+    let changes = frame.steps[..step as usize].iter().filter_map(|raw| raw.step.before_and_after.as_ref());
     let latest = changes.map(|(_, after)| after).rfind(|after| after.id == node);
     latest.is_none_or(|node| !node.up)
 }
 
 /// Whether a step is a fault or a repair: anything but the end of a message, a timeout and a client's request.
 fn is_intervention(raw: &RawStep) -> bool {
-    let is_request = matches!(raw.step.event, Event::Request(..) | Event::Read(..) | Event::Again(..));
-    raw.message().is_none() && !is_request && !matches!(raw.step.event, Event::Fire(..))
+    let is_request = matches!(raw.step.event, Event::Request(..) | Event::Read(..) | Event::Retry(..));
+    raw.message().is_none() && !is_request && !matches!(raw.step.event, Event::Timeout(..))
 }
 
 /// Every fault and repair has a row. No later arrival is above it, and no later loss at its own node.
@@ -192,13 +192,14 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
     let verdicts = new.filter_map(|(raw, row)| {
         let message = raw.message()?;
         let mut between = drawn.iter().filter(|(other, above)| {
-            above < row && (message.step() + 1..raw.step.number).contains(&other.step.number)
+            above < row && (message.sent_in_step() + 1..raw.step.number).contains(&other.step.number)
         });
         let is_late = between.any(|(other, _)| {
             let has_moved_on =
                 ["role", "current_term", "promised"].iter().any(|name| other.has_changed(name));
-            let overtakes =
-                other.message().is_some_and(|it| it.from() == message.from() && it.step() > message.step());
+            let overtakes = other
+                .message()
+                .is_some_and(|it| it.from() == message.from() && it.sent_in_step() > message.sent_in_step());
             overtakes || is_intervention(other) || (has_moved_on && other.node() == Some(message.from()))
         });
 
@@ -211,15 +212,18 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
 fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
     let places = places(frame);
     let is_idle_denial = |raw: &RawStep| {
-        !raw.has_effect && raw.delivered().is_some_and(|it| it.kind().line == "vote-reply" && is_refusal(it))
+        !raw.has_effect
+            && raw.delivered().is_some_and(|it| it.kind().script_name == "vote-reply" && is_refusal(it))
     };
     let (denials, others): (Vec<_>, Vec<_>) = frame.new_steps().iter().partition(|raw| is_idle_denial(raw));
-    let has_other_row =
-        others.iter().filter(|raw| raw.step.lost.is_none()).any(|raw| places.contains_key(&raw.step.number));
+    let has_other_row = others
+        .iter()
+        .filter(|raw| raw.step.loss_reason.is_none())
+        .any(|raw| places.contains_key(&raw.step.number));
     let rows = &frame.lab.cache.trail.rows;
     let is_mark_in_view = |denial: &u64| {
         places
-            .get(&frame.step(*denial).message().unwrap().step())
+            .get(&frame.step(*denial).message().unwrap().sent_in_step())
             .is_some_and(|request| request + ROWS_IN_VIEW >= rows.len())
     };
     let is_repetition = |row: usize| {
@@ -230,7 +234,7 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
     each(denials, |denial| match places.get(&denial.step.number) {
         Some(row) => !has_other_row || !is_repetition(*row) || is_idle_denial(frame.explained()),
         None => {
-            places.contains_key(&denial.message().unwrap().step())
+            places.contains_key(&denial.message().unwrap().sent_in_step())
                 && places.keys().any(|number| *number > frame.before.facts.step)
         }
     })
@@ -254,7 +258,7 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
 fn ends_in_value(text: &str, frame: &Frame<'_>) -> bool {
     const LEAST_KEPT: usize = 4;
 
-    frame.lab.facts.clients.newest().any(|(_, request)| {
+    frame.lab.facts.clients.newest_first().any(|(_, request)| {
         let mut cuts = request.command.char_indices().skip(LEAST_KEPT);
         cuts.any(|(end, _)| text.ends_with(&request.command[..end]))
     })
@@ -269,7 +273,7 @@ fn arrows_stay_arrows(frame: &Frame<'_>) -> Verdict {
 
 fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
     let lab = frame.lab;
-    let is_unhindered = lab.facts.slow.is_empty() && lab.session.present().loss() == 0;
+    let is_unhindered = lab.facts.slow_links.is_empty() && lab.session.cluster().loss_percent() == 0;
     let has_message = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
     let has_recorded_future = Timeline::of(lab.session.history()).moment(lab.facts.step + 1).is_some();
     if !is_unhindered || !has_message || lab.selection.event.is_some() || has_recorded_future {
@@ -277,7 +281,7 @@ fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
     }
 
     let selected = lab.event(lab.current_event()?)?;
-    Some(!matches!(selected, Event::Fire(_, timer, _) if timer.beats))
+    Some(!matches!(selected, Event::Timeout(_, timer, _) if timer.is_heartbeat))
 }
 
 fn sides_are_in_order(frame: &Frame<'_>) -> Verdict {
@@ -326,7 +330,7 @@ impl RowResult<'_> {
                     && one.changes == other.changes
                     && !leave_roles_differently(one, other)
                     && one.sends_refusal == other.sends_refusal
-                    && one.step.told.len() == other.step.told.len())
+                    && one.step.acknowledged.len() == other.step.acknowledged.len())
         };
 
         let senders: NodeSet = self.deliveries.iter().map(|raw| raw.message().unwrap().from()).collect();
@@ -352,7 +356,8 @@ fn denials_are_true(frame: &Frame<'_>) -> Verdict {
 
 /// A leader that steps down and a proposer that abandons its ballot end in the same state, but have not done the same.
 fn leave_roles_differently(one: &RawStep, other: &RawStep) -> bool {
-    let former_role = |raw: &RawStep| raw.step.change.as_ref().map(|(before, _)| before.status.doing);
+    let former_role =
+        |raw: &RawStep| raw.step.before_and_after.as_ref().map(|(before, _)| before.status.activity);
     one.has_changed("role") && former_role(one) != former_role(other) && one.rules() != other.rules()
 }
 
@@ -367,7 +372,7 @@ fn result_follows_words(frame: &Frame<'_>) -> Verdict {
         let is_new = result.deliveries[0].step.number > frame.before.facts.step;
         is_new && result.deliveries.iter().any(|raw| std::ptr::eq(*raw, explained))
     });
-    each(of_explained, |result| !of_words.among(result.nodes).is_empty())
+    each(of_explained, |result| !of_words.intersection(result.nodes).is_empty())
 }
 
 /// Otherwise the result would seem to deny what the later message has done to the same nodes.
@@ -376,12 +381,13 @@ fn late_messages_are_late(frame: &Frame<'_>) -> Verdict {
         let late = raw.message().unwrap();
         let mut earlier = frame.new_steps().iter().filter(|other| other.step.number < raw.step.number);
         let is_overtaken = earlier.any(|other| {
-            let is_later =
-                other.delivered().is_some_and(|it| it.from() == late.from() && it.step() > late.step());
+            let is_later = other
+                .delivered()
+                .is_some_and(|it| it.from() == late.from() && it.sent_in_step() > late.sent_in_step());
             is_later && other.node() == raw.node() && !other.changes.is_empty()
         });
         let has_data = late.field("entries").is_none_or(|entries| entries.to_string().contains(':'));
-        let is_acknowledged = raw.step.sent.iter().any(|it| it.kind().line.ends_with("-reply"));
+        let is_acknowledged = raw.step.sent.iter().any(|it| it.kind().script_name.ends_with("-reply"));
         is_overtaken && has_data && is_acknowledged && raw.changes.is_empty() && !raw.sends_refusal
     };
     let late = results(frame).filter(|result| result.deliveries.iter().all(is_overtaken));
@@ -392,7 +398,7 @@ fn late_messages_are_late(frame: &Frame<'_>) -> Verdict {
 fn lost_elections_have_no_count(frame: &Frame<'_>) -> Verdict {
     let counts = results(frame).filter(|result| {
         let is_awaited = |node| frame.in_flight().any(|it| it.from() == node || it.to() == node);
-        let is_vote = |raw: &&RawStep| raw.message().unwrap().kind().line.ends_with("vote-reply");
+        let is_vote = |raw: &&RawStep| raw.message().unwrap().kind().script_name.ends_with("vote-reply");
         result.deliveries.iter().all(is_vote) && !result.nodes.iter().any(is_awaited)
     });
     each(counts, |result| !prints(result.text, "quorum") || !frame.shows(frame.layout.map, result.text))
@@ -409,10 +415,9 @@ fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
     let mut rows = frame.lab.cache.trail.rows.iter();
     Some(rows.any(|row| {
         // The missing lane of a dead receiver stands for a loss.
-        let has_broadcast = row
-            .steps
-            .iter()
-            .any(|step| frame.step(*step).message().is_some_and(|it| it.step() == message.step()));
+        let has_broadcast = row.steps.iter().any(|step| {
+            frame.step(*step).message().is_some_and(|it| it.sent_in_step() == message.sent_in_step())
+        });
         told.iter().any(|raw| row.steps.contains(&raw.step.number))
             || (has_broadcast && row.down.contains(message.to()))
     }))

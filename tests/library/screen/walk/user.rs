@@ -87,7 +87,7 @@ impl User {
     pub fn watch(&mut self) {
         let before = Shown::by(lab(&self.app));
         while lab(&self.app).clock.playing && lab(&self.app).facts.step == before.facts.step {
-            self.app.pass(Duration::from_millis(50));
+            self.app.tick(Duration::from_millis(50));
         }
         self.check_move_from(before);
     }
@@ -119,7 +119,7 @@ impl User {
         let began = lab(&self.app).cache.trail.recent_after;
         let is_interruption = |shown: &&Shown| {
             began < shown.facts.step
-                && shown.facts.ledger.violations.iter().any(|it| it.step == shown.facts.step)
+                && shown.facts.safety.violations.iter().any(|it| it.step == shown.facts.step)
         };
         let Some(before) = self.earlier.iter().rfind(|shown| !is_interruption(shown)) else { return };
         let buffer = render(&mut self.app);
@@ -136,7 +136,7 @@ impl User {
 
         self.findings.frames += 1;
         self.findings.faulty_frames += usize::from(!faults.is_empty());
-        self.findings.states.insert(frame.lab.session.present().fingerprint());
+        self.findings.states.insert(frame.lab.session.cluster().fingerprint());
         for (fault, kind) in faults {
             let example = Example { kind, count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
             self.findings.add((fault, protocol), example);
@@ -188,7 +188,7 @@ impl User {
         for node in facts.nodes.iter().filter(|node| node.up) {
             let digit = node.id.number();
             let mut kills = vec![vec![format!("{digit} k")]];
-            if facts.messages.iter().any(|flight| flight.letter.from() == node.id) {
+            if facts.messages.iter().any(|flight| flight.message.from() == node.id) {
                 kills.push(vec![format!("{digit} k"), "k".into()]);
             }
             for keys in kills {
@@ -198,9 +198,9 @@ impl User {
                 }
             }
 
-            if node.timers.iter().any(|(timer, _)| !timer.beats) {
+            if node.timers.iter().any(|(timer, _)| !timer.is_heartbeat) {
                 rivals.push(Fault::of(format!("{digit} t")));
-            } else if !(facts.profile.refuses)(node) {
+            } else if !(facts.profile.refuses_requests)(node) {
                 rivals.push(Fault::of(format!("{digit} c")));
             }
         }

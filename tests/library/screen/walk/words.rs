@@ -9,7 +9,7 @@ use crate::screen::harness::unframed;
 use ratatui::layout::Rect;
 use synod::i18n::text_layout::width;
 use synod::model::{Datum, Event, NodeFacts, UiText};
-use synod::tui::action::{Action, MenuKind, UiCommand};
+use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::lab::overlay::menu::Menu;
 use synod::why::question::Part;
 
@@ -95,10 +95,9 @@ fn leading_steps<'a>(frame: &Frame<'a>) -> Vec<&'a RawStep> {
 
 /// A node's own steps keep their order, so the words may begin with an earlier one of a node that has changed.
 fn leads_with_change(frame: &Frame<'_>) -> Verdict {
-    let changes = frame
-        .new_steps()
-        .iter()
-        .filter(|raw| raw.is_grant() || is_veto(raw) || raw.has_changed("role") || !raw.step.told.is_empty());
+    let changes = frame.new_steps().iter().filter(|raw| {
+        raw.is_grant() || is_veto(raw) || raw.has_changed("role") || !raw.step.acknowledged.is_empty()
+    });
     let leads_to_change = |first: &&RawStep| {
         changes.clone().any(|raw| raw.node() == first.node() && raw.step.number >= first.step.number)
     };
@@ -108,7 +107,7 @@ fn leads_with_change(frame: &Frame<'_>) -> Verdict {
 fn leads_with_effect(frame: &Frame<'_>) -> Verdict {
     let is_idle = |raw: &&RawStep| {
         let is_acknowledgment =
-            raw.delivered().is_some_and(|it| it.kind().line.ends_with("-reply") && !is_refusal(it));
+            raw.delivered().is_some_and(|it| it.kind().script_name.ends_with("-reply") && !is_refusal(it));
         is_acknowledgment && !raw.has_effect
     };
     let has_effect = !frame.keeps_words() && frame.new_steps().iter().any(|raw| raw.has_effect);
@@ -166,13 +165,13 @@ fn questions_follow_words(frame: &Frame<'_>) -> Verdict {
     }
 
     let menu = Menu::new(MenuKind::Why, frame.lab, frame.app.language);
-    let UiCommand::Action(Action::Ask(question)) = &menu.items[0].command else { return Some(false) };
+    let UiCommand::LabCommand(LabCommand::Ask(question)) = &menu.items[0].command else { return Some(false) };
     // One question covers all nodes that it can be asked about, whichever sentence names them.
-    let deeds = question.parts.iter().filter_map(|part| match part {
-        Part::Deed { step, .. } => Some(*step),
+    let actions = question.parts.iter().filter_map(|part| match part {
+        Part::Action { step, .. } => Some(*step),
         _ => None,
     });
-    deeds.map(is_behind).reduce(|any, one| any || one)
+    actions.map(is_behind).reduce(|any, one| any || one)
 }
 
 /// The lines that a node's card must have. Each may be any one of several texts.
@@ -246,7 +245,9 @@ fn marks_follow_key(frame: &Frame<'_>) -> Verdict {
     let table = &frame.lab.cache.overview.table;
     let mut cards = table.rows.iter().zip(&frame.before.overview.table.rows);
     let are_cards_marked = cards.all(|(card, old)| {
-        card.body.iter().all(|line| line.changed == old.body.iter().all(|old| old.text != line.text))
+        card.card_lines
+            .iter()
+            .all(|line| line.changed == old.card_lines.iter().all(|old| old.text != line.text))
     });
 
     let are_logs_marked = frame.new_steps().iter().filter(|raw| raw.has_changed("log")).all(|raw| {

@@ -1,10 +1,10 @@
 //! The comments of a script as captions in the lab.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, home_lab, lab, words};
+use crate::screen::harness::{App, home_lab, lab, screen_prose};
 use synod::i18n::Language;
-use synod::sim::script::Placed;
-use synod::tui::action::{Action, UiCommand};
+use synod::sim::script::LocatedText;
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{address, update};
 
 const DUEL: &str = include_str!("../../../../examples/scripts/duel.synod");
@@ -18,7 +18,7 @@ fn open(script: &str) -> App {
     std::fs::write(&file, script).unwrap();
 
     let mut app = home_lab("raft", "");
-    update::perform(&mut app, UiCommand::Action(Action::RunText(format!("open {}", file.display()))));
+    update::perform(&mut app, UiCommand::LabCommand(LabCommand::RunText(format!("open {}", file.display()))));
     app
 }
 
@@ -27,7 +27,7 @@ fn captions(script: &str) -> Vec<&str> {
 }
 
 fn shown_captions<'a>(app: &mut App, script: &'a str) -> Vec<&'a str> {
-    let shown = words(app, (80, 24));
+    let shown = screen_prose(app, (80, 24));
     captions(script).into_iter().filter(|caption| shown.contains(caption)).collect()
 }
 
@@ -39,9 +39,9 @@ fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
     for _ in 0..steps {
         press(app, key);
         let shown = shown_captions(app, script);
-        assert!(!shown.is_empty(), "{}", words(app, (80, 24)));
+        assert!(!shown.is_empty(), "{}", screen_prose(app, (80, 24)));
         seen.extend(shown);
-        if words(app, (80, 24)).contains("The script ends here") {
+        if screen_prose(app, (80, 24)).contains("The script ends here") {
             break;
         }
     }
@@ -60,9 +60,9 @@ fn every_step_has_its_caption_and_none_is_passed_over() {
 #[test]
 fn the_lab_confirms_given_logs_and_captions_the_run_that_leads_to_them() {
     let mut app = home_lab("raft", "`:given n1 2,3; n2 2` enter");
-    assert!(words(&mut app, (80, 24)).contains("These logs can occur."));
+    assert!(screen_prose(&mut app, (80, 24)).contains("These logs can occur."));
 
-    let view = Placed { text: "given".into(), column: 1 };
+    let view = LocatedText { text: "given".into(), column: 1 };
     let script = lab(&app).session.show(Some(&view), Language::En.catalog()).unwrap();
     let mut seen = lecture(&mut open(&script), &script, "→");
 

@@ -1,9 +1,9 @@
 //! What the lab says about a step or a phase.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
-use crate::screen::harness::{assert_shows, five_node_lab, home_lab, lab, screen, words};
+use crate::screen::harness::{assert_shows, five_node_lab, home_lab, lab, screen, screen_prose};
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
 use synod::tui::app::screen_reader::screen_reader_lines;
@@ -11,7 +11,7 @@ use synod::tui::app::screen_reader::screen_reader_lines;
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_explanation_never_repeats_a_sentence() {
-    let mut random = Numbers(13);
+    let mut random = Rng(13);
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 120)) {
         let mut app = home_lab(entry.profile.name, "→ →");
         for _ in 0..by_tier(8, 30) {
@@ -56,14 +56,18 @@ fn a_label_names_the_entry_that_repairs_a_log() {
     let app = home_lab("raft", "<elect-leader> c enter c enter c enter c enter tab");
     assert!(screen_reader_lines(&app).join(" ").contains("AppendEntries [x=1,…,x=4]"));
     let mut app = home_lab("raft", "N [Log repair] →*5 a");
-    assert!(words(&mut app, (160, 45)).contains("y=2,z=3 at indexes 2–3"), "{}", screen(&mut app, (160, 45)));
+    assert!(
+        screen_prose(&mut app, (160, 45)).contains("y=2,z=3 at indexes 2–3"),
+        "{}",
+        screen(&mut app, (160, 45))
+    );
 }
 
 #[test]
 fn a_leader_that_learns_a_term_from_a_reply_is_not_said_to_ignore_it() {
     let script = "`:cluster nodes=3` enter `:fire n1 election` enter `:settle` enter `:fire n1 heartbeat` enter `:fire n2 election` enter `:deliver n1>n2 append` enter `:deliver n2>n1 append-reply` enter";
     for (keys, part) in [("", "n1 steps down"), ("s", "n1 steps down"), ("tab", "uses only the term")] {
-        let shown = words(&mut home_lab("raft", &format!("{script} {keys}")), (160, 45));
+        let shown = screen_prose(&mut home_lab("raft", &format!("{script} {keys}")), (160, 45));
         assert!(shown.contains(part) && !shown.contains("ignores n2"), "{shown}");
     }
 }
@@ -118,7 +122,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
 
 #[test]
 fn an_ack_for_an_earlier_write_is_explained_by_its_own_version() {
-    let shown = words(&mut home_lab("passive", "→ → c enter space"), (120, 36));
+    let shown = screen_prose(&mut home_lab("passive", "→ → c enter space"), (120, 36));
     assert!(
         shown.contains("n4 confirms version 1 to n1") && !shown.contains("confirms version 2"),
         "{shown}"
@@ -128,7 +132,7 @@ fn an_ack_for_an_earlier_write_is_explained_by_its_own_version() {
 /// The words on the screen after these commands, which are separated by semicolons, and then these keys.
 fn after_commands(protocol: &str, commands: &str, keys: &str) -> String {
     let typed: String = commands.split("; ").map(|command| format!("`:{command}` enter ")).collect();
-    words(&mut home_lab(protocol, &(typed + keys)), (120, 36))
+    screen_prose(&mut home_lab(protocol, &(typed + keys)), (120, 36))
 }
 
 #[test]

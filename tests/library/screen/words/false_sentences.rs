@@ -1,14 +1,14 @@
 //! States in which an obvious sentence would be false.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{app, session, words};
+use crate::screen::harness::{app, screen_prose, session};
 use synod::i18n::Language;
 
 #[track_caller]
 fn check(script: &str, keys: &str, right: &str, wrong: &str) {
     let mut app = app(session("raft", &[], &script.split("; ").collect::<Vec<_>>()), Language::En);
     press(&mut app, keys);
-    let seen = words(&mut app, (110, 28));
+    let seen = screen_prose(&mut app, (110, 28));
     assert!(seen.contains(right) && !seen.contains(wrong), "{seen}");
 }
 

@@ -1,7 +1,7 @@
 //! What the headline is about after a key, and how long it stays during playback.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, five_node_lab, home_lab, lab, screen, shown};
+use crate::screen::harness::{App, five_node_lab, home_lab, lab, narrow_screen, screen};
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -10,12 +10,12 @@ const TICK_MS: u64 = 250;
 
 /// Lets this many seconds pass. Returns how long each headline stayed before it was replaced, in milliseconds.
 fn headline_times(app: &mut App, seconds: u64) -> Vec<u64> {
-    app.pass(Duration::ZERO);
+    app.tick(Duration::ZERO);
     let mut times = Vec::new();
     let mut age = 0;
     for _ in 0..seconds * 1000 / TICK_MS {
         let headline = lab(app).explanation_texts();
-        app.pass(Duration::from_millis(TICK_MS));
+        app.tick(Duration::from_millis(TICK_MS));
         age += TICK_MS;
         if lab(app).explanation_texts() != headline {
             times.push(std::mem::take(&mut age));
@@ -46,7 +46,7 @@ fn a_key_during_playback_gets_its_two_seconds() {
     let mut app = home_lab("raft", "<elect-leader> p");
     headline_times(&mut app, 1);
     press(&mut app, "3 k");
-    assert!(shown(&mut app).contains("n3 crashes"));
+    assert!(narrow_screen(&mut app).contains("n3 crashes"));
     assert!(headline_times(&mut app, 6)[0] >= 2000);
 }
 
@@ -60,7 +60,7 @@ fn automatic_writes_do_not_keep_timers_from_firing() {
 #[test]
 fn idle_heartbeats_play_on_under_the_last_headline() {
     let mut app = home_lab("raft", "<elect-leader>");
-    app.act("writes");
+    app.perform("writes");
     press(&mut app, "p");
     assert!(headline_times(&mut app, 10).is_empty());
     assert!(lab(&app).clock.playing && lab(&app).facts.step > 50);
@@ -73,13 +73,13 @@ fn after_a_key_the_headline_is_about_that_key() {
         let crash = lab(&app).explanation_texts();
         for keys in ["space", "space*3", "space →", "space n", "space space ←", "`:step 20` enter"] {
             let mut app = home_lab(protocol, &format!("→*4 5 k {keys}"));
-            assert_ne!(lab(&app).explanation_texts(), crash, "{keys:?}: {}", shown(&mut app));
+            assert_ne!(lab(&app).explanation_texts(), crash, "{keys:?}: {}", narrow_screen(&mut app));
         }
 
         for _ in 0..20 {
             let before = lab(&app).explanation_texts();
             press(&mut app, "space");
-            assert_ne!(lab(&app).explanation_texts(), before, "{}", shown(&mut app));
+            assert_ne!(lab(&app).explanation_texts(), before, "{}", narrow_screen(&mut app));
         }
     }
 }
@@ -115,6 +115,6 @@ fn the_messages_of_a_phase_travel_together() {
     headline_times(&mut app, 1);
     let motion = lab(&app).motion().unwrap();
     let progress: Vec<_> =
-        lab(&app).facts.messages.iter().map(|flight| motion.progress(flight.letter.id())).collect();
+        lab(&app).facts.messages.iter().map(|flight| motion.progress(flight.message.id())).collect();
     assert_eq!(progress, [Some(0.5); 5]);
 }

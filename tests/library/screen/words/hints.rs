@@ -1,11 +1,11 @@
 //! A hint fits its moment: each key that it names is pressed, and must do what the hint says.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::{labels, parse, press, send};
 use crate::screen::harness::{
-    App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, session,
-    until_quiet, words,
+    App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, screen_prose,
+    session, until_quiet,
 };
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
@@ -15,7 +15,7 @@ use synod::tui::app::bindings::binding;
 use synod::tui::lab::keys::{self, ROWS};
 
 fn value(hint: &UiText, name: &str) -> Option<Datum> {
-    hint.values.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone())
+    hint.arguments.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone())
 }
 
 fn node_of(hint: &UiText) -> NodeId {
@@ -27,8 +27,8 @@ fn node_of(hint: &UiText) -> NodeId {
 fn send_request(app: &mut App, node: NodeId) {
     press(app, "c enter");
     assert!(matches!(last_event(app), Event::Request(to, _) if to == node), "{}", last_event(app));
-    let (_, request) = lab(app).facts.clients.newest().next().unwrap();
-    assert!(!matches!(request.answer, synod::model::Answer::Refused(_)), "{request:?}");
+    let (_, request) = lab(app).facts.clients.newest_first().next().unwrap();
+    assert!(!matches!(request.status, synod::model::RequestStatus::Refused(_)), "{request:?}");
 }
 
 /// Follows the current hint, and checks its promise. Returns the hint's name.
@@ -73,7 +73,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "heal" | "cut" | "minority-waits" => {
             press(app, "x enter");
-            assert!(lab(app).facts.cuts.iter().all(|cut| cut.is_empty()));
+            assert!(lab(app).facts.cut_links.iter().all(|cut| cut.is_empty()));
         }
         "partition" => {
             press(app, "x enter");
@@ -86,14 +86,14 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "replay-or-skip" => {
             press(app, "enter");
-            assert!(matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Fire(..)));
+            assert!(matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..)));
             assert_eq!(lab(app).session.history().branches().len(), branches + 1);
         }
         "late-promise" => {
             press(app, "←");
-            let mut messages = lab(app).facts.messages.iter().map(|flight| &flight.letter);
+            let mut messages = lab(app).facts.messages.iter().map(|flight| &flight.message);
             assert!(
-                messages.any(|message| message.from() == node_of(hint) && message.kind().line == "promise")
+                messages.any(|message| message.from() == node_of(hint) && message.kind().script_name == "promise")
             );
         }
         "playing-recorded" => {
@@ -166,7 +166,7 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
 fn hints_keep_their_promises_after_random_keys() {
     const KEYS: [&str; 16] =
         ["→", "→", "→", "→", "→ →", "space", "←", "k", "r", "c enter", "x enter", "1", "2", "3", "d", "t"];
-    let mut random = Numbers(7);
+    let mut random = Rng(7);
     let mut followed = BTreeSet::new();
     for entry in PROTOCOLS.iter().cycle().take(by_tier(6, 240)) {
         let mut app = home_lab(entry.profile.name, "");
@@ -236,7 +236,7 @@ fn no_successor_is_suggested_without_a_majority() {
 #[test]
 fn a_blocked_transaction_names_the_participants_that_wait() {
     for (keys, blocked) in [("→*3 1 k k →", "n2 and n3 are"), ("→*3 space 1 k k → →", "n2 is")] {
-        let shown = words(&mut home_lab("two-phase-commit", keys), WIDE);
+        let shown = screen_prose(&mut home_lab("two-phase-commit", keys), WIDE);
         assert!(
             shown.contains(&format!(
                 "{blocked} blocked in transaction 1 at least until the coordinator restarts. Press r"
@@ -260,7 +260,7 @@ fn an_idle_leader_says_what_would_commit_an_entry_of_an_earlier_term() {
     ];
     let mut app = app(session("raft", &[], &lines), Language::En);
     press(&mut app, "→*10");
-    let shown = words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, WIDE);
     assert!(shown.contains("Entry 1, from an earlier term, is not committed. Press c"), "{shown}");
 }
 
@@ -302,7 +302,7 @@ fn following_the_hints_makes_two_proposers_compete() {
         assert_shows(&mut app, text);
     }
     for entry in PROTOCOLS.iter().filter(|entry| entry.profile.name != "paxos") {
-        assert!(!words(&mut five_node_lab(entry.profile.name, "→"), NARROW).contains("competing"));
+        assert!(!screen_prose(&mut five_node_lab(entry.profile.name, "→"), NARROW).contains("competing"));
     }
 }
 
@@ -332,7 +332,7 @@ fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_
 fn a_story_that_has_already_failed_does_not_offer_to_show_what_fails() {
     let mut app = home_lab("paxos", "b [Treat half as a majority] g");
     until_quiet(&mut app);
-    let shown = words(&mut app, NARROW) + &words(&mut app, WIDE);
+    let shown = screen_prose(&mut app, NARROW) + &screen_prose(&mut app, WIDE);
     assert!(shown.contains("VIOLATED") && !shown.contains("what fails"), "{shown}");
     assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, "hint.watch-on");
 }
@@ -340,7 +340,7 @@ fn a_story_that_has_already_failed_does_not_offer_to_show_what_fails() {
 #[test]
 fn the_keys_for_messages_are_named_once() {
     let mut app = home_lab("raft", "<elect-leader> k →");
-    let (narrow, wide) = (words(&mut app, NARROW), words(&mut app, WIDE));
+    let (narrow, wide) = (screen_prose(&mut app, NARROW), screen_prose(&mut app, WIDE));
     assert!(narrow.contains("↑↓ selects a message") && !narrow.contains("d drop "), "{narrow}");
     assert!(wide.contains("d drop ↑↓ select") && !wide.contains("selects a message"), "{wide}");
 }

@@ -3,7 +3,7 @@
 use crate::screen::driver::press;
 use crate::screen::harness::{app, five_node_lab, home_lab, lab, record_deliveries, screen, session};
 use synod::i18n::Language;
-use synod::why::Past;
+use synod::why::CausalHistory;
 use synod::why::question::{self, Focus};
 
 /// The leader n1 is cut off with x=2 in slot 2, and n2 has just learned that x=3 is chosen there.
@@ -106,13 +106,13 @@ fn a_transaction_with_two_outcomes_is_not_done() {
 /// The answers to all questions after a script, with three nodes.
 fn answers(protocol: &str, bugs: &[&str], script: &str) -> String {
     let session = session(protocol, bugs, &script.split("; ").collect::<Vec<_>>());
-    let facts = session.present().facts();
+    let facts = session.cluster().facts();
     let focus = Focus { first_step: facts.step, node: facts.nodes[0].id, message: None };
 
     let mut lines = Vec::new();
     for question in question::all(session.history(), &facts, focus) {
-        let answer = question.answer(&mut Past::new(session.history()), &facts);
-        let texts = [&question.text].into_iter().chain(&answer.says);
+        let answer = question.answer(&mut CausalHistory::new(session.history()), &facts);
+        let texts = [&question.text].into_iter().chain(&answer.sentences);
         lines.push(texts.map(|text| Language::En.catalog().format(text)).collect::<Vec<_>>().join(" "));
     }
     lines.join("\n")

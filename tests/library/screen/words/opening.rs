@@ -1,7 +1,7 @@
 //! What a lab says before its first phase, and what it offers to search for.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{App, NARROW, app, assert_shows, home_lab, lab, session, words};
+use crate::screen::harness::{App, NARROW, app, assert_shows, home_lab, lab, screen_prose, session};
 use synod::i18n::Language;
 use synod::model::{Activity, NodeId};
 
@@ -10,7 +10,7 @@ fn candidates(app: &App) -> Vec<NodeId> {
         .facts
         .nodes
         .iter()
-        .filter(|node| node.status.doing == Activity::Asks)
+        .filter(|node| node.status.activity == Activity::Campaigning)
         .map(|node| node.id)
         .collect()
 }
@@ -22,7 +22,7 @@ fn the_first_words_name_the_node_that_becomes_a_candidate() {
         for seed in 0..8 {
             let cluster = format!("cluster raft nodes=4 seed={seed} option={option}");
             let mut app = app(session("raft", &[], &[&cluster]), Language::En);
-            let said = words(&mut app, NARROW);
+            let said = screen_prose(&mut app, NARROW);
             passed_over += usize::from(said.contains("can be elected"));
 
             press(&mut app, "→");

@@ -2,7 +2,7 @@
 
 use crate::common::tier::sample;
 use crate::screen::driver::{labels, press};
-use crate::screen::harness::{App, five_node_lab, home_lab, lab, words};
+use crate::screen::harness::{App, five_node_lab, home_lab, lab, screen_prose};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::tui::app::screen_reader::screen_reader_lines;
@@ -82,11 +82,11 @@ fn a_log_repair_can_be_asked_about_until_a_client_starts_something_new() {
 #[test]
 fn the_answer_about_an_adopted_value_shows_who_had_accepted_it() {
     let mut app = home_lab("paxos", "<send-proposal> space k k c enter → → w [propose X and not Y?]");
-    let shown = words(&mut app, (120, 36));
+    let shown = screen_prose(&mut app, (120, 36));
     assert!(shown.contains("propose X and not Y?") && shown.contains("n3 accepts X"), "{shown}");
 
     press(&mut app, "enter");
-    assert!(words(&mut app, (120, 36)).contains("to select one of the steps"));
+    assert!(screen_prose(&mut app, (120, 36)).contains("to select one of the steps"));
 }
 
 #[test]

@@ -1,9 +1,10 @@
 //! The level of detail: one key adds detail to the texts, and changes nothing else.
 
-use crate::screen::course::lesson::{learn, screen};
+use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{
-    NARROW, app, assert_shows, five_node_lab, home_lab, look, look_at, session, words,
+    NARROW, app, assert_screen_snapshot, assert_shows, assert_text_snapshot, five_node_lab, home_lab,
+    screen_prose, session,
 };
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
@@ -43,7 +44,7 @@ fn one_key_changes_the_level_of_detail_and_back() {
 #[test]
 fn the_notice_says_what_is_added_and_where() {
     let mut app = home_lab("raft", "→ space");
-    assert!(!words(&mut app, NARROW).contains("term=1"));
+    assert!(!screen_prose(&mut app, NARROW).contains("term=1"));
     press(&mut app, "F");
     assert_shows(&mut app, "explanations of single steps include message fields");
     assert_shows(&mut app, "term=1");
@@ -55,7 +56,7 @@ fn the_notice_says_what_is_added_and_where() {
 fn the_choice_is_remembered_beside_the_language() {
     let folder = tempfile::tempdir().unwrap();
     let settings = || Settings::read(Some(folder.path().into()));
-    let mut state = State { settings: settings(), ..learn("quorum", 0, "", Language::En) };
+    let mut state = State { settings: settings(), ..lesson_after("quorum", 0, "", Language::En) };
     press(&mut state, "F L");
     let kept = std::fs::read_to_string(folder.path().join("settings.toml")).unwrap();
     assert!(kept.contains("words = \"field\"") && kept.contains("lang = \"zh\""), "{kept}");
@@ -68,12 +69,12 @@ fn the_choice_is_remembered_beside_the_language() {
 fn a_lesson_and_the_lab_match_snapshots_in_the_technical_terms() {
     for size in SIZES {
         for language in Language::all() {
-            let mut state = learn("kill-a-leader", 5, "1 k 2 t", language.with_detail(true));
+            let mut state = lesson_after("kill-a-leader", 5, "1 k 2 t", language.with_detail(true));
             let name = format!("field-story-{}x{}-{}", size.0, size.1, language.code());
-            look_at(&name, &screen(&mut state, size).join("\n"));
+            assert_text_snapshot(&name, &screen(&mut state, size).join("\n"));
             let lines = ["fire n1 election", "settle", "request n1 x=1", "deliver n1>n2"];
             let lab = app(session("raft", &[], &lines), language.with_detail(true));
-            look("field-lab", &lab, size);
+            assert_screen_snapshot("field-lab", &lab, size);
         }
     }
 }

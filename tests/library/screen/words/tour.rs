@@ -30,7 +30,7 @@ fn follow(app: &mut App) -> String {
         let row = &rows[first..23].concat();
         seen.push(format!("{} {row}", lab(app).facts.step));
 
-        if !lab(app).facts.ledger.violations.is_empty() {
+        if !lab(app).facts.safety.violations.is_empty() {
             return format!("{} violation", actions(app).join(" "));
         }
         let keys = keys_in(row);
@@ -82,7 +82,7 @@ fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
     let mut app = home_lab("paxos", "");
     assert_eq!(follow(&mut app), "request kill restart request b");
     let answers: Vec<String> =
-        lab(&app).facts.clients.newest().map(|(_, request)| format!("{:?}", request.answer)).collect();
+        lab(&app).facts.clients.newest_first().map(|(_, request)| format!("{:?}", request.status)).collect();
     assert!(answers.iter().all(|answer| answer.contains("\"X\"")), "{answers:?}");
 }
 
@@ -103,7 +103,7 @@ fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
 
         assert!(screen(&mut app, NARROW).contains("Press N"), "{}", screen(&mut app, NARROW));
         let facts = &lab(&app).facts;
-        assert!(facts.broken.is_empty() && facts.ledger.violations.is_empty());
+        assert!(facts.injected_bugs.is_empty() && facts.safety.violations.is_empty());
         assert_eq!(facts.nodes.iter().filter(|node| node.up).count(), 5);
         assert_eq!(actions(&app), own_actions);
     }

@@ -1,19 +1,19 @@
 //! Situations in which a client could be hidden, or a cause or a remedy could be named without being true.
 
 use crate::screen::driver::{labels, press};
-use crate::screen::harness::{App, NARROW, assert_shows, holds, home_lab, lab, session, words};
+use crate::screen::harness::{App, NARROW, assert_shows, holds, home_lab, lab, screen_prose, session};
 use crate::screen::picture::whole::played;
 use synod::i18n::Language;
 use synod::model::NodeId;
 use synod::session::describe;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
 const PROPOSED: &str = "cluster paxos nodes=5 option=acceptors=3; propose n4 X";
 
 #[track_caller]
 fn assert_says(app: &mut App, right: &[&str], wrong: &str) {
-    let seen = words(app, NARROW);
+    let seen = screen_prose(app, NARROW);
     // The footer offers keys, and gives no advice.
     let seen = seen.rsplit_once("→ phase").map_or(&*seen, |(above_footer, _)| above_footer);
     assert!(right.iter().all(|text| seen.contains(text)) && !seen.contains(wrong), "{seen}");
@@ -27,7 +27,7 @@ fn narrated(protocol: &str, script: &[&str]) -> String {
     session.read(last, &mut |_| {}).unwrap();
 
     let history = session.history();
-    let mut cluster = history.start();
+    let mut cluster = history.initial_cluster();
     let mut lines = String::new();
     for id in history.path(history.cursor()) {
         let moment = history.moment(id).unwrap();
@@ -46,7 +46,7 @@ fn knowledge_that_a_crash_has_erased_was_still_gained() {
 
     let mut paxos = played(&format!("{PROPOSED}; run until n4.decided == 'X'; kill n4"), "");
     assert_says(&mut paxos, &["X ✓ confirmed"], "no node has decided");
-    assert!(words(&mut paxos, (120, 36)).contains("X is chosen · no node knows it"));
+    assert!(screen_prose(&mut paxos, (120, 36)).contains("X is chosen · no node knows it"));
 }
 
 #[test]
@@ -115,8 +115,9 @@ fn the_proposals_for_two_gaps_name_their_slots() {
 #[test]
 fn a_no_op_in_a_gap_is_called_a_choice() {
     let session = session("multi-paxos", &[], &["given n1 -,1.3:tea; n2 -,1.3:tea"]);
-    let text =
-        session.show(Some(&Placed { text: "outcomes".into(), column: 1 }), Language::En.catalog()).unwrap();
+    let text = session
+        .show(Some(&LocatedText { text: "outcomes".into(), column: 1 }), Language::En.catalog())
+        .unwrap();
     assert!(text.contains("the no-op is synod's choice"), "{text}");
 }
 

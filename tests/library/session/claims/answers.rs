@@ -1,15 +1,15 @@
 //! Checks the answers to `why answer` and `why chosen` against the trace.
 
 use super::{Claim, Question};
-use synod::model::{Answer, Datum, Event, Facts, Reading};
+use synod::model::{Datum, Event, FactSource, Facts, RequestStatus};
 use synod::why::Subject;
 
 /// The chosen values, without their slots.
 pub fn chosen(facts: &Facts) -> Vec<Datum> {
-    let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "chosen").unwrap();
-    let Reading::Outcome(read) = fact.read else { panic!("`chosen` is an outcome") };
+    let fact = facts.profile.facts.iter().find(|fact| fact.signature.name == "chosen").unwrap();
+    let FactSource::SafetyHistory(read) = fact.source else { panic!("`chosen` is an outcome") };
     let value = |item| if let Datum::Record(parts) = item { parts[1].1.clone() } else { item };
-    read(&facts.ledger).items().unwrap().into_iter().map(value).collect()
+    read(&facts.safety).items().unwrap().into_iter().map(value).collect()
 }
 
 /// Whether the sentence is true; `None` if it is of another kind.
@@ -29,25 +29,27 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         let moment = claim.number("moment") as usize;
         let request = |at: usize| run.states[at].clients.get(claim.number("number") - 1);
         let is_crash = run.steps[moment - 1].event == Event::Crash(claim.node("node"));
-        let was_pending = request(moment - 1).is_none_or(|it| matches!(it.answer, Answer::Nothing));
-        let is_abandoned = matches!(request(moment)?.answer, Answer::Unknown);
+        let was_pending = request(moment - 1).is_none_or(|it| matches!(it.status, RequestStatus::Pending));
+        let is_abandoned = matches!(request(moment)?.status, RequestStatus::Unknown);
         return Some(was_pending && is_abandoned && is_crash == key.ends_with("crash"));
     }
     let Question::Why(Subject::Answer(number)) = claim.question else { return None };
-    let is = |facts: &Facts, kind: fn(&Answer) -> bool| {
-        facts.clients.get(number - 1).is_some_and(|it| kind(&it.answer))
+    let is = |facts: &Facts, kind: fn(&RequestStatus) -> bool| {
+        facts.clients.get(number - 1).is_some_and(|it| kind(&it.status))
     };
     let is_at_node = || run.now().clients.get(number - 1).is_some_and(|it| it.node == claim.node("node"));
-    let happened = |kind: fn(&Answer) -> bool| {
+    let happened = |kind: fn(&RequestStatus) -> bool| {
         let moment = claim.number("moment");
         run.step(moment).is_some_and(|step| step.node == Some(claim.node("node")))
             && run.exactly_since(moment, |facts| is(facts, kind))
     };
     Some(match key {
         "why.no-request" => *number > claim.number("count") && run.now().clients.get(number - 1).is_none(),
-        "why.request-answered" => happened(|answer| matches!(answer, Answer::Told(_))),
-        "why.request-rejected" => happened(|answer| matches!(answer, Answer::Refused(_))),
-        "why.request-pending" => is_at_node() && is(run.now(), |answer| matches!(answer, Answer::Nothing)),
+        "why.request-answered" => happened(|answer| matches!(answer, RequestStatus::Acknowledged(_))),
+        "why.request-rejected" => happened(|answer| matches!(answer, RequestStatus::Refused(_))),
+        "why.request-pending" => {
+            is_at_node() && is(run.now(), |answer| matches!(answer, RequestStatus::Pending))
+        }
         _ => return None,
     })
 }

@@ -4,7 +4,7 @@ use super::runs::{self, Run};
 use super::timeouts::{self, checked_causes, play, timer_start, under_random_faults};
 use super::{Claim, Question, Results};
 use crate::common::options;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::driver::press;
 use crate::screen::harness::{app, screen};
@@ -13,10 +13,10 @@ use std::collections::BTreeSet;
 use synod::i18n::Language;
 use synod::model::{Activity, AnyEnvelope, Ballot, Datum, Event, NodeId, NodeSet};
 use synod::sim::Step;
-use synod::why::{Past, Subject};
+use synod::why::{CausalHistory, Subject};
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
-    message.kind().line == "refuse" || message.field("vote_granted") == Some(Datum::Flag(false))
+    message.kind().script_name == "refuse" || message.field("vote_granted") == Some(Datum::Flag(false))
 }
 
 /// The term or the ballot of a message. A term is the same ballot for all nodes.
@@ -26,7 +26,7 @@ fn rank_of(message: &dyn AnyEnvelope) -> Datum {
 
 /// The term or the ballot that a step asks for or supports, unless it does neither.
 fn supported_in(step: &Step) -> Option<Datum> {
-    let supports = |message: &&dyn AnyEnvelope| match message.kind().line {
+    let supports = |message: &&dyn AnyEnvelope| match message.kind().script_name {
         "vote" | "prepare" => true,
         "vote-reply" | "promise" => !is_refusal(*message) && message.from() != message.to(),
         _ => false,
@@ -66,7 +66,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
 
     let step = &run.steps[moment - 1];
     let (before, after) = (run.states[moment - 1].node(owner)?, run.states[moment].node(owner)?);
-    let sends = |step: &Step, kind: &str| step.sent.iter().any(|it| it.kind().line == kind);
+    let sends = |step: &Step, kind: &str| step.sent.iter().any(|it| it.kind().script_name == kind);
     let is_start = step.node == Some(node) && timer_start(run, fired) <= moment;
 
     let holds = match kind {
@@ -83,21 +83,24 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "previous" => {
             let mut own =
                 run.steps[..fired - 1].iter().flat_map(|step| &step.sent).filter(|it| it.from() == node);
-            let last = own.rfind(|it| ["prepare", "propose"].contains(&it.kind().line))?;
+            let last = own.rfind(|it| ["prepare", "propose"].contains(&it.kind().script_name))?;
             step.node == Some(node)
                 && Some(rank_of(&**last)) == rank
                 && step.sent.iter().any(|it| Some(rank_of(&**it)) == rank)
         }
         "crashed" => step.event == Event::Crash(owner) && before.up,
-        "timed-out" => matches!(step.event, Event::Fire(fired, ..) if fired == owner),
+        "timed-out" => matches!(step.event, Event::Timeout(fired, ..) if fired == owner),
         "gave-up" => {
             step.node == Some(owner)
-                && (after.status.doing != Activity::Asks || after.epoch > before.epoch || rank.is_none())
+                && (after.status.activity != Activity::Campaigning
+                    || after.epoch > before.epoch
+                    || rank.is_none())
         }
         "split" => is_split(claim, moment),
         _ => round_holds(claim, kind, &run.steps[asked - 1..moment])?,
     };
-    let has_timed_out = matches!(run.steps[fired - 1].event, Event::Fire(timed_out, ..) if timed_out == node);
+    let has_timed_out =
+        matches!(run.steps[fired - 1].event, Event::Timeout(timed_out, ..) if timed_out == node);
     Some(holds && has_timed_out && asked <= moment && moment < fired)
 }
 
@@ -110,9 +113,11 @@ fn is_split(claim: &Claim<'_>, moment: usize) -> bool {
         in_term.filter(|it| it.vote() == Some(candidate.into())).map(|it| it.id).collect()
     };
     let sets = voter_sets(states[moment].node(claim.node("owner")).unwrap());
-    let has_majority = |voters: NodeSet| sets.iter().all(|set| 2 * voters.among(*set).len() > set.len());
+    let has_majority =
+        |voters: NodeSet| sets.iter().all(|set| 2 * voters.intersection(*set).len() > set.len());
 
-    let candidates: NodeSet = states[0].config.all().filter(|node| !voters_of(*node).is_empty()).collect();
+    let candidates: NodeSet =
+        states[0].config.node_ids().filter(|node| !voters_of(*node).is_empty()).collect();
     candidates == claim.nodes("names")
         && candidates.len() > 1
         && !candidates.iter().map(voters_of).any(has_majority)
@@ -126,14 +131,14 @@ fn round_holds(claim: &Claim<'_>, kind: &str, steps: &[std::sync::Arc<Step>]) ->
     let has_arrived =
         |message: &dyn AnyEnvelope| steps.iter().any(|step| step.event == Event::Deliver(message.id()));
     let flies = |message: &dyn AnyEnvelope, held| {
-        facts.messages.iter().any(|flight| flight.letter.id() == message.id() && flight.held == held)
+        facts.messages.iter().any(|flight| flight.message.id() == message.id() && flight.held == held)
     };
     let is_lost =
         |message: &dyn AnyEnvelope| !has_arrived(message) && !flies(message, true) && !flies(message, false);
 
     // The requests of the round's last phase, and the replies to them.
     let is_request = |it: &&dyn AnyEnvelope| {
-        it.from() == owner && ["prevote", "vote", "prepare", "propose"].contains(&it.kind().line)
+        it.from() == owner && ["prevote", "vote", "prepare", "propose"].contains(&it.kind().script_name)
     };
     let phase = sent().rfind(is_request)?.kind();
     let requests =
@@ -160,7 +165,7 @@ fn round_holds(claim: &Claim<'_>, kind: &str, steps: &[std::sync::Arc<Step>]) ->
         ];
         let is_counted = claim.number("have") == have || !claim.run.is_correct();
         return Some(
-            phases.contains(&(wanted, phase.line))
+            phases.contains(&(wanted, phase.script_name))
                 && is_counted
                 && claim.number("needed") == voters.len() as u64 / 2 + 1,
         );
@@ -198,7 +203,7 @@ fn last_causes(script: &str) -> Vec<String> {
 }
 
 fn is_repeatable(step: &Step) -> bool {
-    matches!(step.event, Event::Fire(_, timer, _) if ["election", "retry"].contains(&timer.name))
+    matches!(step.event, Event::Timeout(_, timer, _) if ["election", "retry"].contains(&timer.name))
 }
 
 /// The leader of term 1 has crashed, and two candidates have two votes each.
@@ -303,7 +308,7 @@ fn every_timeout_after_a_failed_attempt_is_explained_by_it() {
             let starts = ["candidate", "voted", "proposer", "promised", "previous"];
             let names_attempt = causes.iter().any(|cause| starts.contains(&cause.as_str()));
 
-            let has_failed = if matches!(step.event, Event::Fire(_, timer, _) if timer.name == "retry") {
+            let has_failed = if matches!(step.event, Event::Timeout(_, timer, _) if timer.name == "retry") {
                 supported_in(step).is_some()
             } else {
                 let rank = run.step(timer_start(&run, fired) as u64).and_then(supported_in);
@@ -329,11 +334,11 @@ fn heavy_what_is_said_about_any_timeout_of_a_messy_run_is_true() {
         ["raft", runs::JOINT_RAFT, "paxos", runs::SEPARATE_PAXOS, "multi-paxos", runs::ELECTING_PAXOS]
     {
         for seed in runs::seeds(250) {
-            let run = Run::random(protocol, seed, &mut Numbers(seed));
-            let mut past = Past::new(run.session.history());
+            let run = Run::random(protocol, seed, &mut Rng(seed));
+            let mut past = CausalHistory::new(run.session.history());
             for step in run.steps.iter().filter(|step| is_repeatable(step)) {
                 let answer = Subject::Moment(past.id(step.number)).answer(&mut past, run.now()).unwrap();
-                for text in &answer.says {
+                for text in &answer.sentences {
                     let claim = Claim { run: &run, question: &Question::Offered, text };
                     // Other tests check the deeds that an answer quotes.
                     if text.key.starts_with("attempt.") || text.key.starts_with("why.silence-") {

@@ -2,7 +2,7 @@
 
 use super::Claim;
 use super::past::get;
-use crate::common::sessions::played;
+use crate::common::sessions::session_from_script;
 use synod::i18n::Language;
 use synod::model::{Activity, Datum, Event, Facts};
 use synod::session::Outcome;
@@ -10,7 +10,7 @@ use synod::session::Outcome;
 /// Whether the sentence is true; `None` if it is of another kind.
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let run = claim.run;
-    let is_idle = || run.node(claim.node("node")).status.doing == Activity::Rests;
+    let is_idle = || run.node(claim.node("node")).status.activity == Activity::Following;
     let has_timer = || run.node(claim.node("node")).timers.iter().any(|(timer, _)| timer.name == "election");
 
     Some(match &*claim.text.key {
@@ -26,7 +26,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "why-not.follows-ballot" => {
             let (node, leader) = (claim.node("node"), claim.node("leader"));
             let deliveries = run.steps.iter().filter(|step| matches!(step.event, Event::Deliver(_)));
-            let mut received = deliveries.filter_map(|step| step.letter.as_deref());
+            let mut received = deliveries.filter_map(|step| step.message.as_deref());
             is_idle()
                 && received.any(|it| (it.from(), it.to()) == (leader, node))
                 && matches!(get(run.now(), node, "promised"), Datum::Ballot(it) if it.proposer == leader)
@@ -47,7 +47,7 @@ fn multi_paxos_has_the_facts_about_past_leaders() {
         // n3 can reach n2, but n2 has promised a higher ballot.
         "timeout n1\ndeliver n1>n2\nkill n1\ndrop n1>n3\nrun 20ms\nexpect leaders == ['n3'] and downtime == 20",
     ] {
-        played(&format!("{ELECTED}{script}"));
+        session_from_script(&format!("{ELECTED}{script}"));
     }
 }
 
@@ -60,7 +60,7 @@ fn why_not_lead_has_an_answer_for_each_role() {
         ("kill n3", "", "n1 and n2 are not running a ballot"),
         ("kill n3\ntimeout n1", "n1", "n3 has been down"),
     ] {
-        let mut session = played(&format!("{ELECTED}{commands}"));
+        let mut session = session_from_script(&format!("{ELECTED}{commands}"));
         let outcome = session.read(&format!("show why-not lead {node}"), &mut |_| {}).unwrap();
         let Outcome::Show(view) = outcome else { panic!("{outcome:?}") };
         let shown = session.show(view.as_ref(), Language::En.catalog()).unwrap();

@@ -2,7 +2,7 @@
 
 use super::screen::raw::{last_index, voter_sets};
 use synod::model::{Facts, Log, NodeFacts, NodeSet};
-use synod::protocol::raft::terms;
+use synod::protocol::raft::raft_record;
 
 /// Whether a log's entry has been applied, or it or a later entry has reached a majority within its own term.
 pub fn is_committed<'a>(
@@ -11,14 +11,14 @@ pub fn is_committed<'a>(
     states: impl Iterator<Item = &'a NodeFacts>,
     now: &Facts,
 ) -> bool {
-    if terms(&now.ledger).committed.common(log) >= index {
+    if raft_record(&now.safety).longest_applied.common_prefix_len(log) >= index {
         return true;
     }
 
     let mut copies: Vec<&NodeFacts> = Vec::new();
     for node in states {
         let own = node.log().unwrap();
-        if own.last_term() != node.epoch || own.common(log) < index {
+        if own.last_term() != node.epoch || own.common_prefix_len(log) < index {
             continue;
         }
         if copies.iter().any(|copy| copy.id == node.id && copy.log().as_ref() == Some(&own)) {
@@ -30,7 +30,8 @@ pub fn is_committed<'a>(
         let in_term = || copies.iter().filter(|copy| copy.epoch == node.epoch);
         let holders: NodeSet = in_term().map(|copy| copy.id).collect();
         let leader = in_term().rev().max_by_key(|copy| last_index(copy)).unwrap();
-        if voter_sets(leader, now).iter().all(|voters| 2 * holders.among(*voters).len() > voters.len()) {
+        if voter_sets(leader, now).iter().all(|voters| 2 * holders.intersection(*voters).len() > voters.len())
+        {
             return true;
         }
     }
@@ -44,10 +45,10 @@ pub fn is_committed_after(log: &Log, index: u64, states: &[Facts]) -> bool {
 
 /// The applied entries, and those after them that are committed too.
 pub fn committed_log(states: &[Facts]) -> Log {
-    let mut committed = terms(&states.last().unwrap().ledger).committed.clone();
+    let mut committed = raft_record(&states.last().unwrap().safety).longest_applied.clone();
     let mut seen: Vec<Log> = Vec::new();
     for log in states.iter().flat_map(|facts| &facts.nodes).filter_map(NodeFacts::log) {
-        if seen.contains(&log) || log.common(&committed) < committed.last_index() {
+        if seen.contains(&log) || log.common_prefix_len(&committed) < committed.last_index() {
             continue;
         }
         while is_committed_after(&log, committed.last_index() + 1, states) {

@@ -3,7 +3,7 @@
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 /// A view after these commands, which are separated by semicolons.
 fn show(cluster: &str, commands: &str, view: &str) -> String {
@@ -12,7 +12,7 @@ fn show(cluster: &str, commands: &str, view: &str) -> String {
     for line in format!("cluster {cluster}; {commands}").split("; ") {
         session.read(line, &mut |_| {}).unwrap();
     }
-    session.show(Some(&Placed { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
+    session.show(Some(&LocatedText { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
 }
 
 #[track_caller]

@@ -2,11 +2,11 @@
 
 use super::Claim;
 use super::runs::Run;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use synod::i18n::{Language, MessageCatalog};
-use synod::model::{Activity, Datum, Event, Facts, NodeId, NodeSet, Reading};
-use synod::search::{self, Bounds, Search, Verdict};
+use synod::model::{Activity, Datum, Event, FactSource, Facts, NodeId, NodeSet};
+use synod::search::{self, Bounds, DeadEndVerdict, Search};
 use synod::sim::{Simulation, Step};
 
 /// The sentences that may say "can", "cannot", "will" or "would". [`holds`], `obstacles` and `trials` check them.
@@ -68,8 +68,8 @@ const CONFIRMATIONS: usize = by_tier(12, 200);
 const CONTINUATION_STEPS: usize = by_tier(60, 150);
 
 /// Whether no continuation refutes the prediction; `None` if the sentence is not a known prediction.
-pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
-    let (sim, facts) = (claim.run.session.present(), claim.run.now());
+pub fn holds(claim: &Claim<'_>, random: &mut Rng) -> Option<bool> {
+    let (sim, facts) = (claim.run.session.cluster(), claim.run.now());
     let is_raft = facts.profile.name == "raft";
     let node = || claim.node("node");
     Some(match &*claim.text.key {
@@ -85,7 +85,7 @@ pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
             campaign(&mut *later, node(), random);
             let other: NodeSet = [claim.node("other")].into_iter().collect();
             loses(&*sim, node(), other, random)
-                && (!facts.broken.is_empty() || loses(&*later, node(), other, random))
+                && (!facts.injected_bugs.is_empty() || loses(&*later, node(), other, random))
         }
         "why-not.would-refuse" | "why-not.log-behind" => {
             let mut later = timed_out(&*recovered(sim), node());
@@ -106,14 +106,14 @@ pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
             let applied = |facts: &Facts| facts.node(node()).unwrap().field("last_applied");
             let is_before =
                 |facts: &Facts| matches!(applied(facts), Some(Datum::Number(last)) if last < slot);
-            let knows = |facts: &Facts| facts.node(node()).unwrap().is_final(gap);
+            let knows = |facts: &Facts| facts.node(node()).unwrap().knows_committed(gap);
             gap < slot
                 && !knows(facts)
                 && always(sim, Freedom::Everything, random, |it| Some(knows(it) || is_before(it)))
         }
         "health.denied" => loses(sim, node(), claim.nodes("names"), random),
         "health.nobody-now" => {
-            is_raft && facts.config.all().all(|it| loses(sim, it, NodeSet::default(), random))
+            is_raft && facts.config.node_ids().all(|it| loses(sim, it, NodeSet::default(), random))
         }
         "health.can-win" => is_raft && claim.nodes("names").iter().all(|it| can_win(sim, it, 2, random)),
         "health.can-win-later" => {
@@ -144,35 +144,35 @@ pub fn apply(sim: &mut dyn Simulation, event: &Event) -> Option<Step> {
 }
 
 fn leads(sim: &dyn Simulation, node: NodeId) -> bool {
-    sim.node(node).status.doing == Activity::Leads
+    sim.node(node).status.activity == Activity::Leading
 }
 
 fn time_out(sim: &mut dyn Simulation, node: NodeId) -> Option<Step> {
     let is_own = |event: &Event| match event {
-        Event::Fire(at, timer, named) => {
+        Event::Timeout(at, timer, named) => {
             *at == node && timer.name == "election" && named.is_none_or(|it| it == node)
         }
         _ => false,
     };
-    let event = sim.enabled().into_iter().find(is_own).filter(|_| !leads(sim, node))?;
+    let event = sim.enabled_events().into_iter().find(is_own).filter(|_| !leads(sim, node))?;
     apply(sim, &event)
 }
 
 /// A node times out, and the messages that this causes arrive in random order until it is leader.
-fn campaign(sim: &mut dyn Simulation, node: NodeId, random: &mut Numbers) -> Vec<Step> {
-    let since = sim.step();
+fn campaign(sim: &mut dyn Simulation, node: NodeId, random: &mut Rng) -> Vec<Step> {
+    let since = sim.step_count();
     let mut steps: Vec<Step> = time_out(sim, node).into_iter().collect();
     while !leads(sim, node) && steps.len() < CONTINUATION_STEPS {
-        let new = sim.flights().into_iter().filter(|it| it.letter.step() > since);
+        let new = sim.messages_in_flight().into_iter().filter(|it| it.message.sent_in_step() > since);
         let events: Vec<Event> =
-            new.map(|it| Event::Deliver(it.letter.id())).filter(|it| sim.check(it).is_ok()).collect();
+            new.map(|it| Event::Deliver(it.message.id())).filter(|it| sim.check(it).is_ok()).collect();
         let Some(event) = random.pick(&events) else { break };
         steps.extend(apply(sim, &event));
     }
     steps
 }
 
-fn can_win(from: &dyn Simulation, node: NodeId, elections: usize, random: &mut Numbers) -> bool {
+fn can_win(from: &dyn Simulation, node: NodeId, elections: usize, random: &mut Rng) -> bool {
     (0..CONFIRMATIONS).any(|_| {
         let mut sim = from.fork();
         (0..elections).any(|_| !campaign(&mut *sim, node, random).is_empty() && leads(&*sim, node))
@@ -180,17 +180,18 @@ fn can_win(from: &dyn Simulation, node: NodeId, elections: usize, random: &mut N
 }
 
 /// Whether a node wins with its log once the outage has ended.
-pub fn can_win_with_log(from: &dyn Simulation, node: NodeId, random: &mut Numbers) -> bool {
+pub fn can_win_with_log(from: &dyn Simulation, node: NodeId, random: &mut Rng) -> bool {
     let sim = recovered(from);
     can_win(&*timed_out(&*sim, node), node, 3, random) || can_win(&*sim, node, 3, random)
 }
 
 /// Whether a node loses its next election in every order, and gets no vote from `deniers`.
-fn loses(from: &dyn Simulation, node: NodeId, deniers: NodeSet, random: &mut Numbers) -> bool {
+fn loses(from: &dyn Simulation, node: NodeId, deniers: NodeSet, random: &mut Rng) -> bool {
     (0..REFUTATIONS).all(|_| {
         let mut sim = from.fork();
         let steps = campaign(&mut *sim, node, random);
-        let mut votes = steps.iter().flat_map(|step| &step.sent).filter(|it| it.kind().line == "vote-reply");
+        let mut votes =
+            steps.iter().flat_map(|step| &step.sent).filter(|it| it.kind().script_name == "vote-reply");
         !votes.any(|it| deniers.contains(it.from()) && it.field("vote_granted") == Some(true.into()))
             && (steps.is_empty() || !leads(&*sim, node))
     })
@@ -199,7 +200,7 @@ fn loses(from: &dyn Simulation, node: NodeId, deniers: NodeSet, random: &mut Num
 /// The cluster after the election timers of all other nodes have fired.
 fn timed_out(from: &dyn Simulation, node: NodeId) -> Box<dyn Simulation> {
     let mut sim = from.fork();
-    for other in from.config().all().filter(|other| *other != node) {
+    for other in from.config().node_ids().filter(|other| *other != node) {
         time_out(&mut *sim, other);
     }
     sim
@@ -207,7 +208,7 @@ fn timed_out(from: &dyn Simulation, node: NodeId) -> Box<dyn Simulation> {
 
 /// The cluster without an outage, after a restart of its leaders.
 fn recovered(from: &dyn Simulation) -> Box<dyn Simulation> {
-    let mut sim = search::outage::over(from);
+    let mut sim = search::outage::repaired(from);
     for leader in from.facts().leaders() {
         apply(&mut *sim, &Event::Crash(leader.id));
         apply(&mut *sim, &Event::Restart(leader.id));
@@ -229,7 +230,7 @@ pub enum Freedom {
 pub fn always(
     from: &dyn Simulation,
     freedom: Freedom,
-    random: &mut Numbers,
+    random: &mut Rng,
     holds: impl Fn(&Facts) -> Option<bool>,
 ) -> bool {
     (0..REFUTATIONS).all(|_| {
@@ -247,12 +248,12 @@ pub fn always(
     })
 }
 
-fn next_event(sim: &dyn Simulation, freedom: Freedom, number: usize, random: &mut Numbers) -> Option<Event> {
-    let node = random.pick(&sim.config().all().collect::<Vec<_>>())?;
+fn next_event(sim: &dyn Simulation, freedom: Freedom, number: usize, random: &mut Rng) -> Option<Event> {
+    let node = random.pick(&sim.config().node_ids().collect::<Vec<_>>())?;
     let wanted: fn(&Event) -> bool = match random.below(20) {
-        0..3 if freedom >= Freedom::Requests => |event| matches!(event, Event::Fire(..)),
+        0..3 if freedom >= Freedom::Requests => |event| matches!(event, Event::Timeout(..)),
         3 | 4 if freedom >= Freedom::Requests => {
-            return Some(Event::Request(node, (sim.profile().wish)(number + 50).into()));
+            return Some(Event::Request(node, (sim.profile().default_command)(number + 50).into()));
         }
         5 if freedom == Freedom::Everything => |event| matches!(event, Event::Restart(_)),
         6 if freedom == Freedom::Everything => {
@@ -260,10 +261,10 @@ fn next_event(sim: &dyn Simulation, freedom: Freedom, number: usize, random: &mu
         }
         _ => |event| event.message().is_some(),
     };
-    random.pick(&sim.enabled().into_iter().filter(wanted).collect::<Vec<_>>())
+    random.pick(&sim.enabled_events().into_iter().filter(wanted).collect::<Vec<_>>())
 }
 
-fn never_wins_with_these_logs(from: &dyn Simulation, node: NodeId, random: &mut Numbers) -> bool {
+fn never_wins_with_these_logs(from: &dyn Simulation, node: NodeId, random: &mut Rng) -> bool {
     let logs = |facts: &Facts| facts.nodes.iter().map(|node| node.log()).collect::<Vec<_>>();
     let (before, term) = (logs(&from.facts()), from.node(node).epoch);
     let has_won = |facts: &Facts| facts.leaders().any(|leader| leader.id == node && leader.epoch > term);
@@ -274,50 +275,59 @@ fn never_wins_with_these_logs(from: &dyn Simulation, node: NodeId, random: &mut 
         && always(from, Freedom::Everything, random, |facts| (logs(facts) == before).then(|| !has_won(facts)))
 }
 
-fn commits_only_with_own_entry(claim: &Claim<'_>, random: &mut Numbers) -> bool {
-    let (sim, term) = (claim.run.session.present(), claim.number("term"));
+fn commits_only_with_own_entry(claim: &Claim<'_>, random: &mut Rng) -> bool {
+    let (sim, term) = (claim.run.session.cluster(), claim.number("term"));
     always(sim, Freedom::Everything, random, |facts| {
         let leader =
             facts.leaders().find(|leader| leader.epoch == term && leader.id == claim.node("node"))?;
-        let Datum::Number(commit) = leader.committed() else { return None };
+        let Datum::Number(commit) = leader.commit_progress() else { return None };
         Some(commit < claim.number("index") || leader.log()?.term_at(commit) == Some(term))
     })
 }
 
 /// The number of committed entries or chosen values.
 fn decisions(facts: &Facts) -> u64 {
-    let known = facts.profile.facts.iter().filter(|fact| ["committed", "chosen"].contains(&fact.name.name));
+    let known =
+        facts.profile.facts.iter().filter(|fact| ["committed", "chosen"].contains(&fact.signature.name));
     known
-        .map(|fact| if let Reading::Outcome(read) = fact.read { read(&facts.ledger).length() } else { 0 })
+        .map(
+            |fact| {
+                if let FactSource::SafetyHistory(read) = fact.source {
+                    read(&facts.safety).length()
+                } else {
+                    0
+                }
+            },
+        )
         .sum()
 }
 
 /// Whether nothing more is decided during the outage, whatever clients request.
-fn is_blocked(sim: &dyn Simulation, random: &mut Numbers) -> bool {
+fn is_blocked(sim: &dyn Simulation, random: &mut Rng) -> bool {
     let before = decisions(&sim.facts());
     always(sim, Freedom::Requests, random, |facts| Some(decisions(facts) == before))
 }
 
 /// The key of the answer to `show dead-end`, and whether the answer is true.
-pub fn dead_end_holds(run: &Run, random: &mut Numbers) -> (String, bool) {
-    let sim = run.session.present();
+pub fn dead_end_holds(run: &Run, random: &mut Rng) -> (String, bool) {
+    let sim = run.session.cluster();
     let bounds = Bounds { states: Some(by_tier(100, 500)), ..search::dead_end_bounds_from(sim) };
     let mut search = Search::dead_end(sim, &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     let report = search.report();
-    let answer = report.answer(&MessageCatalog::bare(""));
+    let answer = report.answer(&MessageCatalog::from_entries(""));
     let key = answer.split(' ').next().unwrap();
-    let goal = synod::expr::CompiledExpr::new(search.until(), sim.profile(), sim.config().nodes).unwrap();
+    let goal = synod::expr::CompiledExpr::new(search.goal_text(), sim.profile(), sim.config().nodes).unwrap();
     let is_open = |facts: &Facts| Some(!goal.holds(facts).unwrap());
     let is_bounded = Language::En.catalog().get(key).contains("bounds");
     let holds = match &report.verdict {
-        Verdict::Alive(events) => {
+        DeadEndVerdict::Alive(events) => {
             let mut sim = sim.fork();
             events.iter().all(|event| apply(&mut *sim, event).is_some()) && goal.holds(&sim.facts()).unwrap()
         }
-        Verdict::Unknown => true,
-        Verdict::Dead if !is_bounded => always(sim, Freedom::Everything, random, is_open),
-        Verdict::Stuck(_) | Verdict::Closed(_) if !is_bounded => {
+        DeadEndVerdict::Unknown => true,
+        DeadEndVerdict::Dead if !is_bounded => always(sim, Freedom::Everything, random, is_open),
+        DeadEndVerdict::StuckDuringOutage(_) | DeadEndVerdict::UnavailableDuringOutage(_) if !is_bounded => {
             is_blocked(sim, random) && always(sim, Freedom::Requests, random, is_open)
         }
         _ => always(sim, Freedom::Messages, random, is_open),

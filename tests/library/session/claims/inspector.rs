@@ -1,7 +1,7 @@
 //! What the inspector shows is checked against what then happens, in random runs with and without injected bugs.
 
 use super::runs::{Run, seeds};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::harness::theme;
 use synod::catalog::PROTOCOLS;
@@ -18,14 +18,14 @@ use synod::tui::lab::view::screen_reader_lines;
 
 /// Calls `check` at a few moments of random runs. Some runs have a bug from the start, and every bug is also injected
 /// into a run of its own.
-fn at_random_moments(mut check: impl FnMut(&mut Session, &mut Numbers)) {
+fn at_random_moments(mut check: impl FnMut(&mut Session, &mut Rng)) {
     for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
         let unchanged = seeds(by_tier(3, 40)).map(|seed| (seed, None));
         let bugs: Vec<_> = profile.bugs().map(Some).collect();
         let with_bug = (0..).zip(bugs.repeat(by_tier(1, 3)));
 
         for (seed, bug) in unchanged.chain(with_bug) {
-            let mut random = Numbers(seed);
+            let mut random = Rng(seed);
             let mut session = Run::random(profile.name, seed, &mut random).session;
             let moments = session.history().len() + 1;
 
@@ -33,7 +33,7 @@ fn at_random_moments(mut check: impl FnMut(&mut Session, &mut Numbers)) {
                 run(&mut session, &format!("goto {}", random.below(moments)));
                 if let Some(bug) = bug {
                     // The run may have this bug already.
-                    session.act(&Event::Break(bug), &mut |_| {}).ok();
+                    session.apply(&Event::InjectBug(bug), &mut |_| {}).ok();
                 }
                 check(&mut session, &mut random);
             }
@@ -47,18 +47,19 @@ fn run(session: &mut Session, line: &str) {
 
 /// The receiver's new state, its rules and its messages.
 fn effects(step: &Step) -> String {
-    let (_, after) = step.change.as_ref().unwrap();
+    let (_, after) = step.before_and_after.as_ref().unwrap();
     let state: Vec<_> = after.fields().collect();
-    let rules: Vec<_> = step.reasons.iter().map(|reason| (reason.rule.name, reason.broken)).collect();
-    let sent: Vec<_> = step.sent.iter().map(|sent| (sent.to(), sent.kind().line, sent.fields())).collect();
-    format!("{state:?} {rules:?} {sent:?} {:?}", step.told)
+    let rules: Vec<_> = step.reasons.iter().map(|reason| (reason.rule.name, reason.bug)).collect();
+    let sent: Vec<_> =
+        step.sent.iter().map(|sent| (sent.to(), sent.kind().script_name, sent.fields())).collect();
+    format!("{state:?} {rules:?} {sent:?} {:?}", step.acknowledged)
 }
 
 /// Whether the reply of a step grants the request, if the step has answered one.
 fn is_granted(step: &Step) -> Option<bool> {
-    let request = step.letter.as_ref()?.kind().line;
+    let request = step.message.as_ref()?.kind().script_name;
     let reply = step.sent.first()?;
-    match (request, reply.kind().line) {
+    match (request, reply.kind().script_name) {
         ("vote", "vote-reply") => Some(reply.field("vote_granted")?.is_truthy()),
         ("append", "append-reply") => Some(reply.field("success")?.is_truthy()),
         ("prepare" | "propose", answer) => Some(!["refuse", "no"].contains(&answer)),
@@ -81,12 +82,12 @@ fn check_marks(report: &MessageReport, step: &Step, script: &str) {
 
 /// Everything that the lab says about the last step.
 fn full_explanation(session: &Session) -> String {
-    let mut lab = Lab::new(session.past(session.history().cursor()), Journal::default());
+    let mut lab = Lab::new(session.copy_until(session.history().cursor()), Journal::default());
     // A run opens at its latest news, which an idle heartbeat is not.
     for line in ["back 1", "forward 1"] {
         lab.run_text(line.into(), Language::En.catalog());
     }
-    lab.focus(Pane::Now);
+    lab.focus(Pane::Explanation);
     screen_reader_lines(Context { theme: theme(), catalog: Language::En.catalog(), lab: &lab }).join(" ")
 }
 
@@ -94,24 +95,24 @@ fn full_explanation(session: &Session) -> String {
 fn check_delivery(session: &mut Session, flight: &AnyInFlight) -> Option<Step> {
     let report = MessageReport::of(flight, session.history());
     let prediction = report.prediction.as_ref().unwrap();
-    let id = flight.letter.id();
+    let id = flight.message.id();
 
     if flight.held {
         run(session, &format!("release {id}"));
     }
-    let has_arrived = session.act(&Event::Deliver(id), &mut |_| {}).is_ok();
+    let has_arrived = session.apply(&Event::Deliver(id), &mut |_| {}).is_ok();
     let script = session.script();
     assert_eq!(has_arrived, prediction.step().is_some(), "{id}\n{script}");
 
     let announced = prediction.step()?;
-    let step = Step::clone(session.history().last().unwrap());
+    let step = Step::clone(session.history().last_step().unwrap());
     assert_eq!(effects(announced), effects(&step), "{script}");
-    if session.facts().broken.is_empty() {
+    if session.facts().injected_bugs.is_empty() {
         check_marks(&report, &step, &script);
     }
 
     // Opening a lab is slow, so the wording is compared only for a sample, and wherever a bug has acted.
-    if !step.number.is_multiple_of(8) && step.reasons.iter().all(|reason| reason.broken.is_none()) {
+    if !step.number.is_multiple_of(8) && step.reasons.iter().all(|reason| reason.bug.is_none()) {
         return Some(step);
     }
     let told = full_explanation(session);
@@ -133,7 +134,7 @@ fn a_receiver_does_what_the_inspector_has_announced() {
     });
 
     assert!(steps.iter().any(|step| is_granted(step) == Some(false)));
-    assert!(steps.iter().flat_map(|step| &step.reasons).any(|reason| reason.broken.is_some()));
+    assert!(steps.iter().flat_map(|step| &step.reasons).any(|reason| reason.bug.is_some()));
 }
 
 /// Whether a value is one of a node's own fields. Two-phase commit lists its records in other words.
@@ -150,28 +151,28 @@ fn holds(node: &NodeFacts, value: &Datum) -> bool {
 
 /// Inspects a node, kills it and restarts it. Returns whether it had a value that it should have saved.
 fn check_restart(session: &mut Session, node: NodeId) -> bool {
-    let before = NodeReport::of(node, session.present());
-    let bugs = session.facts().broken;
+    let before = NodeReport::of(node, session.cluster());
+    let bugs = session.facts().injected_bugs;
     assert!(before.unsaved.is_empty() || !bugs.is_empty(), "{before:?}\n{}", session.script());
 
     if before.is_up {
         run(session, &format!("crash {node}"));
     }
-    let down = NodeReport::of(node, session.present());
+    let down = NodeReport::of(node, session.cluster());
     assert!(!down.is_up);
     assert_eq!(down.on_disk, before.on_disk, "{}", session.script());
 
     run(session, &format!("restart {node}"));
-    let restarted = session.present().node(node);
+    let restarted = session.cluster().node(node);
     for variable in &before.on_disk {
         assert!(holds(&restarted, &variable.value), "{variable:?}\n{}", session.script());
     }
 
     // Without the bugs, the inspector shows as on disk what the node has now.
     for bug in bugs {
-        session.act(&Event::Mend(bug), &mut |_| {}).unwrap();
+        session.apply(&Event::FixBug(bug), &mut |_| {}).unwrap();
     }
-    assert_eq!(NodeReport::of(node, session.present()).on_disk, before.on_disk, "{}", session.script());
+    assert_eq!(NodeReport::of(node, session.cluster()).on_disk, before.on_disk, "{}", session.script());
     !before.unsaved.is_empty()
 }
 

@@ -3,7 +3,7 @@
 use super::past::get;
 use super::runs::Run;
 use super::{Claim, slots};
-use synod::model::{Answer, Datum, Event, Facts, NodeId, UiText};
+use synod::model::{Datum, Event, Facts, NodeId, RequestStatus, UiText};
 
 /// The sentences that say what a node did in a step.
 const ACTIONS: [&str; 8] = [
@@ -20,7 +20,7 @@ const ACTIONS: [&str; 8] = [
 /// Whether a node did what a sentence says that it did, rather than finding it on its disk.
 pub fn names_an_action(claim: &Claim<'_>) -> bool {
     let acts = |event: &Event| {
-        matches!(event, Event::Deliver(_) | Event::Fire(..) | Event::Request(..) | Event::Order(..))
+        matches!(event, Event::Deliver(_) | Event::Timeout(..) | Event::Request(..) | Event::Admin(..))
     };
     !ACTIONS.contains(&&*claim.text.key)
         || claim.run.step(claim.number("moment")).is_none_or(|step| acts(&step.event))
@@ -28,8 +28,9 @@ pub fn names_an_action(claim: &Claim<'_>) -> bool {
 
 /// Whether a client waits for a node to acknowledge a write.
 pub fn is_pending(facts: &Facts, node: NodeId, write: u64) -> bool {
-    let mut requests = facts.clients.newest().map(|(_, request)| request);
-    requests.any(|it| matches!(it.answer, Answer::Nothing) && (it.node, it.ticket.index) == (node, write))
+    let mut requests = facts.clients.newest_first().map(|(_, request)| request);
+    requests
+        .any(|it| matches!(it.status, RequestStatus::Pending) && (it.node, it.ticket.index) == (node, write))
 }
 
 /// The values that the acceptors held in the initial state, for one slot of a log.
@@ -41,7 +42,7 @@ fn initial_values(run: &Run, slot: Option<u64>) -> Vec<Datum> {
         }),
         _ => Some(get(&run.states[0], node, "accepted_value")).filter(|value| *value != Datum::Nothing),
     };
-    run.now().config.all().filter_map(value).collect()
+    run.now().config.node_ids().filter_map(value).collect()
 }
 
 /// Whether a majority began with the same value, which may then have been chosen before the run.
@@ -72,8 +73,8 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
             let has_acknowledged = |backup: NodeId| {
                 let delivered = run.steps.iter().rev().take_while(|step| step.event != Event::Crash(node()));
                 let delivered = delivered.filter(|step| matches!(step.event, Event::Deliver(_)));
-                delivered.filter_map(|step| step.letter.as_deref()).any(|it| {
-                    (it.from(), it.to(), it.kind().line, it.epoch()) == (backup, node(), "update-reply", run.node(node()).epoch)
+                delivered.filter_map(|step| step.message.as_deref()).any(|it| {
+                    (it.from(), it.to(), it.kind().script_name, it.epoch()) == (backup, node(), "update-reply", run.node(node()).epoch)
                         && matches!(it.field("number"), Some(Datum::Number(number)) if number >= claim.number("index"))
                 })
             };
@@ -120,7 +121,7 @@ pub fn check_answer(run: &Run, sentences: &[UiText]) -> Vec<(&'static str, bool)
     let mut checks = Vec::new();
     // In these runs, a majority that begins with one value has the highest ballots.
     for text in sentences.iter().filter(|_| run.is_given) {
-        let slot = text.values.iter().find_map(|(name, value)| match value {
+        let slot = text.arguments.iter().find_map(|(name, value)| match value {
             Datum::Number(slot) if *name == "slot" => Some(*slot),
             _ => None,
         });

@@ -4,13 +4,13 @@ use super::future::{self, Freedom};
 use super::past::get;
 use super::runs::Run;
 use super::{Claim, Question};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use synod::model::{Activity, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet};
-use synod::protocol::raft::terms;
+use synod::protocol::raft::raft_record;
 use synod::why::Subject;
 
 /// Whether the sentence is true; `None` if it is of another kind.
-pub fn holds(claim: &Claim<'_>, random: &mut Numbers) -> Option<bool> {
+pub fn holds(claim: &Claim<'_>, random: &mut Rng) -> Option<bool> {
     let key = &*claim.text.key;
     violation(claim, key)
         .or_else(|| logs(claim, key, random))
@@ -23,25 +23,26 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let step = || claim.run.step(claim.number("moment")).unwrap();
     Some(match key {
         "why.bug-acted" => {
-            let mut bugs = step().reasons.iter().filter_map(|reason| reason.broken);
+            let mut bugs = step().reasons.iter().filter_map(|reason| reason.bug);
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
         "why-not.rule-changed" => {
-            let mut bugs = claim.run.now().broken.iter();
+            let mut bugs = claim.run.now().injected_bugs.iter();
             bugs.any(|bug| claim.value("name") == String::from(bug.name).into())
         }
         "why-not.moved-on" => {
             let mut sent = claim.run.sent();
             sent.any(|message| {
                 // With `skip-prepare`, a ballot begins with Propose.
-                ["prepare", "propose"].contains(&message.kind().line)
+                ["prepare", "propose"].contains(&message.kind().script_name)
                     && message.field("ballot") == Some(claim.value("ballot"))
             })
         }
         "why.broken-at" => {
             let Question::Why(Subject::Guarantee(id)) = claim.question else { return None };
             // A given state may violate a guarantee from the start.
-            claim.number("moment") == 0 || step().broke.iter().any(|violation| violation.guarantee == *id)
+            claim.number("moment") == 0
+                || step().violations.iter().any(|violation| violation.guarantee == *id)
         }
         // The checks of guarantees have their own tests.
         _ if key.starts_with("guarantee.") => true,
@@ -54,12 +55,12 @@ fn log_end(node: &NodeFacts) -> (u64, u64) {
     (log.last_term(), log.last_index())
 }
 
-fn logs(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+fn logs(claim: &Claim<'_>, key: &str, random: &mut Rng) -> Option<bool> {
     let run = claim.run;
     let own = || run.node(claim.node("node"));
     let from_leader = || {
         let route = (claim.node("leader"), claim.node("node"));
-        run.sent().filter(move |it| (it.from(), it.to()) == route && it.kind().line == "append")
+        run.sent().filter(move |it| (it.from(), it.to()) == route && it.kind().script_name == "append")
     };
     let last_entry = |message: &dyn AnyEnvelope| message.field("entries").unwrap().last_index();
     let has_rival = || {
@@ -85,13 +86,14 @@ fn logs(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
         "doomed" => {
             let index = claim.number("index");
             let entry = own().log().unwrap().digest_at(index);
-            let stays_out = |facts: &Facts| Some(terms(&facts.ledger).committed.digest_at(index) != entry);
-            has_rival() && future::always(run.session.present(), Freedom::Everything, random, stays_out)
+            let stays_out =
+                |facts: &Facts| Some(raft_record(&facts.safety).longest_applied.digest_at(index) != entry);
+            has_rival() && future::always(run.session.cluster(), Freedom::Everything, random, stays_out)
         }
         "stale-leader" | "stale-leader-cut" => {
             let is_cut = |other| !key.ends_with("-cut") || run.now().is_cut(other, own().id);
             let is_ahead = |other| run.node(other).epoch > claim.number("term") && is_cut(other);
-            own().status.doing == Activity::Leads
+            own().status.activity == Activity::Leading
                 && own().epoch == claim.number("term")
                 && !claim.nodes("names").is_empty()
                 && claim.nodes("names").iter().all(is_ahead)
@@ -105,17 +107,19 @@ fn is_prevoting(node: &NodeFacts) -> bool {
     field.is_some_and(|field| node.read(field.whole()).length() > 0)
 }
 
-fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+fn leaders(claim: &Claim<'_>, key: &str, random: &mut Rng) -> Option<bool> {
     let run = claim.run;
     let facts = run.now();
     let running = facts.nodes.iter().filter(|node| node.up && !node.paused);
-    let candidates: NodeSet =
-        running.filter(|it| it.status.doing == Activity::Asks || is_prevoting(it)).map(|it| it.id).collect();
+    let candidates: NodeSet = running
+        .filter(|it| it.status.activity == Activity::Campaigning || is_prevoting(it))
+        .map(|it| it.id)
+        .collect();
     let mut winners = || -> NodeSet {
         facts
             .config
-            .all()
-            .filter(|node| future::can_win_with_log(run.session.present(), *node, random))
+            .node_ids()
+            .filter(|node| future::can_win_with_log(run.session.cluster(), *node, random))
             .collect()
     };
 
@@ -129,7 +133,8 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
 
     Some(match key.strip_prefix("why.")? {
         "own-copy" => {
-            let mut unanswered = facts.clients.newest().filter(|(_, request)| request.reply().is_none());
+            let mut unanswered =
+                facts.clients.newest_first().filter(|(_, request)| request.reply().is_none());
             facts.profile.name == "active"
                 && unanswered.any(|(_, request)| request.node == claim.node("node"))
         }
@@ -145,9 +150,9 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
         "winners" | "winners-all" | "winners-none" => claim.nodes("names") == winners(),
         "unaware-raft" | "unaware-multi-paxos" | "unaware-passive" => {
             let deliveries = run.steps.iter().filter(|step| matches!(step.event, Event::Deliver(_)));
-            let mut received = deliveries.filter_map(|step| step.letter.as_deref());
+            let mut received = deliveries.filter_map(|step| step.message.as_deref());
             received.all(|it| it.to() != claim.node("node") || it.epoch() <= claim.number("term"))
-                && run.node(claim.node("other")).status.doing == Activity::Leads
+                && run.node(claim.node("other")).status.activity == Activity::Leading
         }
         _ => return None,
     })
@@ -155,7 +160,7 @@ fn leaders(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
 
 /// The values that were sent as proposals in the ballot of the claim.
 fn proposed(claim: &Claim<'_>) -> Vec<Datum> {
-    let proposals = claim.run.sent().filter(|it| it.kind().line == "propose");
+    let proposals = claim.run.sent().filter(|it| it.kind().script_name == "propose");
     let own = proposals.filter(|it| it.field("ballot") == Some(claim.value("ballot")));
     own.filter_map(|it| it.field("value")).collect()
 }
@@ -196,7 +201,7 @@ fn ballots(claim: &Claim<'_>, key: &str) -> Option<bool> {
             // `outlook` tries to refute these verdicts.
             let outlook = run.session.exact_outlook().unwrap();
             let is_possible = outlook.findings.iter().any(|finding| {
-                let synod::search::exact::Finding::Value(found) = finding else { return false };
+                let synod::search::exact::ItemVerdict::Value(found) = finding else { return false };
                 Datum::from(found.value.clone().flatten()) == value && finding.has_run()
             });
             is_possible != (key == "why.chance-none")
@@ -211,20 +216,21 @@ fn ballots(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 /// Whether the named nodes have the entry, or lack it, and its verdict is the one that `outlook` tries to refute.
 fn entry_chances(claim: &Claim<'_>, key: &str) -> bool {
-    use synod::search::exact::{Finding, logs::Verdict};
+    use synod::search::exact::{ItemVerdict, logs::EntryStatus};
     let (index, term) = (claim.number("index"), claim.number("term"));
     let has_entry = |node| claim.run.node(node).log().unwrap().term_at(index) == Some(term);
-    let verdict = if key == "why.entry-doomed" { Verdict::Doomed } else { Verdict::AtRisk };
+    let verdict = if key == "why.entry-doomed" { EntryStatus::Doomed } else { EntryStatus::AtRisk };
 
     let outlook = claim.run.session.exact_outlook().unwrap();
     let has_verdict = outlook.findings.iter().any(|finding| {
-        matches!(finding, Finding::Entry(entry) if (entry.index, entry.term, entry.verdict) == (index, term, verdict))
+        matches!(finding, ItemVerdict::Entry(entry) if (entry.index, entry.term, entry.verdict) == (index, term, verdict))
     });
     has_verdict
         && match key {
             "why.entry-leader-lacks" | "why.entry-rival-wins" => !has_entry(claim.node("node")),
             _ => {
-                claim.nodes("names") == claim.run.now().config.all().filter(|node| has_entry(*node)).collect()
+                claim.nodes("names")
+                    == claim.run.now().config.node_ids().filter(|node| has_entry(*node)).collect()
             }
         }
 }
@@ -239,7 +245,7 @@ pub fn transaction_state(facts: &Facts, node: NodeId, transaction: u64) -> Strin
         .unwrap_or_default()
 }
 
-fn transactions(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bool> {
+fn transactions(claim: &Claim<'_>, key: &str, random: &mut Rng) -> Option<bool> {
     let run = claim.run;
     let state = |facts: &Facts| transaction_state(facts, claim.node("node"), claim.number("transaction"));
     let changed = || {
@@ -247,7 +253,7 @@ fn transactions(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bo
         (state(&run.states[step - 1]), state(&run.states[step]))
     };
     let is_about = |message: &dyn AnyEnvelope, kind: &str| {
-        message.kind().line == kind && message.field("transaction") == Some(claim.value("transaction"))
+        message.kind().script_name == kind && message.field("transaction") == Some(claim.value("transaction"))
     };
 
     Some(match key.strip_prefix("why-not.")? {
@@ -264,7 +270,7 @@ fn transactions(claim: &Claim<'_>, key: &str, random: &mut Numbers) -> Option<bo
         word @ ("presumes-abort" | "answers-abort") => {
             let never_commits = |facts: &Facts| Some(state(facts) == "abort");
             run.node(claim.node("node")).up == (word == "answers-abort")
-                && future::always(run.session.present(), Freedom::Everything, random, never_commits)
+                && future::always(run.session.cluster(), Freedom::Everything, random, never_commits)
         }
         _ => return None,
     })

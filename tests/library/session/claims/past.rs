@@ -46,7 +46,7 @@ fn is_relevant(claim: &Claim<'_>, request: &dyn AnyEnvelope, is_newest: bool) ->
         Question::WhyNot("commit", values) => {
             last.max(number(request.field("leader_commit"))) >= number(values.get(1).cloned())
         }
-        Question::WhyNot("append", _) if sender.status.doing == Activity::Leads => {
+        Question::WhyNot("append", _) if sender.status.activity == Activity::Leading => {
             request.epoch() == sender.epoch && last >= sender.log().unwrap().last_index()
         }
         // A chosen command may wait for an earlier slot.
@@ -80,7 +80,7 @@ fn request(claim: &Claim<'_>, key: &str) -> Option<bool> {
     }
     let from = claim.node("from");
     let is_request =
-        |it: &dyn AnyEnvelope| (it.from(), it.to()) == (from, node) && kinds.contains(&it.kind().line);
+        |it: &dyn AnyEnvelope| (it.from(), it.to()) == (from, node) && kinds.contains(&it.kind().script_name);
     let newest = run.sent().rev().find(|it| is_request(*it)).map(|it| it.id());
     let fits = |it: &dyn AnyEnvelope| is_request(it) && is_relevant(claim, it, Some(it.id()) == newest);
     Some(match outcome {
@@ -92,9 +92,9 @@ fn request(claim: &Claim<'_>, key: &str) -> Option<bool> {
         _ => run.step(claim.number("moment")).is_some_and(|step| {
             let is_denial =
                 |it: &dyn AnyEnvelope| it.fields().iter().any(|(_, it)| *it == Datum::Flag(false));
-            let granted = step.sent.iter().any(|it| it.kind().line == reply && !is_denial(&**it));
+            let granted = step.sent.iter().any(|it| it.kind().script_name == reply && !is_denial(&**it));
             matches!(step.event, Event::Deliver(_))
-                && step.letter.as_deref().is_some_and(fits)
+                && step.message.as_deref().is_some_and(fits)
                 && granted == (outcome == "did")
         }),
     })
@@ -105,7 +105,7 @@ fn message(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let (run, id) = (claim.run, claim.value("message").to_string());
     let step = || run.step(claim.number("moment")).unwrap();
     let did = |verb: &str| step().event.to_string() == format!("{verb} {id}");
-    let copies = || run.now().messages.iter().filter(|it| it.letter.id().to_string() == id);
+    let copies = || run.now().messages.iter().filter(|it| it.message.id().to_string() == id);
     Some(match key {
         "why.message-sent" => step().sent.iter().any(|it| it.id().to_string() == id),
         "why.arrived" => did("deliver"),
@@ -118,7 +118,7 @@ fn message(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 fn outage(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let since = |holds: &dyn Fn(&Facts) -> bool| claim.run.exactly_since(claim.number("moment"), holds);
-    let is_slow = |from, to| claim.run.now().slow.iter().any(|(link, _)| *link == (from, to));
+    let is_slow = |from, to| claim.run.now().slow_links.iter().any(|(link, _)| *link == (from, to));
     Some(match key {
         "why-not.down" => since(&|facts| facts.down().contains(claim.node("node"))),
         "why-not.paused" => since(&|facts| facts.paused().contains(claim.node("node"))),
@@ -130,14 +130,14 @@ fn outage(claim: &Claim<'_>, key: &str) -> Option<bool> {
                 .run
                 .now()
                 .config
-                .all()
+                .node_ids()
                 .all(|other| other == node || (is_slow(node, other) && is_slow(other, node)))
         }
         "why-not.changed-timeouts" => {
             let mut events = claim.run.steps.iter().map(|step| &step.event);
             let last = events
-                .rfind(|event| matches!(event, Event::Timeouts(node, _) if *node == claim.node("node")));
-            matches!(last, Some(Event::Timeouts(_, Some(_))))
+                .rfind(|event| matches!(event, Event::SetTimeouts(node, _) if *node == claim.node("node")));
+            matches!(last, Some(Event::SetTimeouts(_, Some(_))))
         }
         "why-not.commit-down" | "why-not.decide-down" | "why.memory-lost" => {
             !claim.run.node(claim.node("node")).up
@@ -156,7 +156,7 @@ fn is_short_of_quorum(claim: &Claim<'_>, nodes: NodeSet) -> bool {
             unreachable!()
         };
         let stated = (claim.number(&format!("{part}_count")), claim.number(&format!("{part}_quorum")));
-        let actual = (nodes.among(*voters).len() as u64, voters.len() as u64 / 2 + 1);
+        let actual = (nodes.intersection(*voters).len() as u64, voters.len() as u64 / 2 + 1);
         (stated == actual, actual.0 < actual.1)
     });
     parts.iter().all(|(is_right, _)| *is_right) && parts.iter().any(|(_, is_short)| *is_short)
@@ -173,7 +173,7 @@ fn elections(claim: &Claim<'_>, key: &str) -> Option<bool> {
         let (node, votes) = (claim.node("node"), claim.nodes("votes"));
         let granted = |voter| {
             let mut replies =
-                run.sent().filter(|it| (it.from(), it.to(), it.kind().line) == (voter, node, reply));
+                run.sent().filter(|it| (it.from(), it.to(), it.kind().script_name) == (voter, node, reply));
             voter == node || replies.any(|it| it.field("vote_granted") == Some(true.into()))
         };
         votes.iter().all(granted) && is_short_of_quorum(claim, votes)
@@ -186,7 +186,7 @@ fn elections(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "follows" => {
             let leader = run.node(claim.node("leader")).status;
             since("leader", claim.value("leader"))
-                && (leader.doing, leader.epoch) == (Activity::Leads, claim.number("term"))
+                && (leader.activity, leader.epoch) == (Activity::Leading, claim.number("term"))
         }
         "higher-term" => run.node(claim.node("other")).epoch == claim.number("term"),
         "votes-missing" | "votes-missing-joint" => {
@@ -207,7 +207,7 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let is_correct = run.is_correct();
     let leads = || {
         let leader = run.node(claim.node("leader")).status;
-        (leader.doing, leader.epoch) == (Activity::Leads, run.node(claim.node("node")).epoch)
+        (leader.activity, leader.epoch) == (Activity::Leading, run.node(claim.node("node")).epoch)
     };
     Some(match key {
         "why.commit-reached" => {
@@ -243,7 +243,7 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
             let told = number(it.field("leader_commit")).max(number(it.field("last_included_index")));
             (it.from(), it.to()) == (claim.node("leader"), claim.node("node")) && told >= index()
         }),
-        "why-not.needs-snapshot" => run.node(claim.node("leader")).compacted() >= index(),
+        "why-not.needs-snapshot" => run.node(claim.node("leader")).snapshot_index() >= index(),
         "why-not.commit-counted" | "why-not.commit-pending" => !is_correct && is_open(),
         _ => return None,
     })
@@ -251,8 +251,9 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 /// The nodes that have sent a message of this kind for the ballot of the claim.
 fn senders(claim: &Claim<'_>, kind: &str) -> NodeSet {
-    let fits =
-        |it: &&dyn AnyEnvelope| it.kind().line == kind && it.field("ballot") == Some(claim.value("ballot"));
+    let fits = |it: &&dyn AnyEnvelope| {
+        it.kind().script_name == kind && it.field("ballot") == Some(claim.value("ballot"))
+    };
     let fits =
         |it: &&dyn AnyEnvelope| fits(it) && it.field("slot").is_none_or(|it| it == claim.value("slot"));
     let has_value =
@@ -261,9 +262,9 @@ fn senders(claim: &Claim<'_>, kind: &str) -> NodeSet {
 }
 
 fn is_chosen(facts: &Facts, value: &Datum) -> bool {
-    let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "chosen").unwrap();
-    let synod::model::Reading::Outcome(read) = fact.read else { unreachable!() };
-    read(&facts.ledger).items().unwrap().iter().any(|item| match item {
+    let fact = facts.profile.facts.iter().find(|fact| fact.signature.name == "chosen").unwrap();
+    let synod::model::FactSource::SafetyHistory(read) = fact.source else { unreachable!() };
+    read(&facts.safety).items().unwrap().iter().any(|item| match item {
         Datum::Record(parts) => parts.iter().any(|(name, part)| *name == "value" && part == value),
         item => item == value,
     })
@@ -277,7 +278,8 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
         _ => !is_chosen(run.now(), &value),
     };
     // Injected bugs may accept without replying, or reply without accepting.
-    let replied = |nodes: NodeSet, kind| !run.is_correct() || nodes.among(senders(claim, kind)) == nodes;
+    let replied =
+        |nodes: NodeSet, kind| !run.is_correct() || nodes.intersection(senders(claim, kind)) == nodes;
     let proposes = |name| {
         let Datum::Record(parts) = get(run.now(), claim.node("node"), "proposer") else { return false };
         parts.contains(&("value", claim.value(name)))
@@ -298,17 +300,19 @@ fn paxos(claim: &Claim<'_>, key: &str) -> Option<bool> {
             run.since(claim.number("moment"), |it| get(it, claim.node("node"), "decided") == value)
         }
         "nothing-chosen" => {
-            run.now().ledger.requested().into_iter().all(|it| !is_chosen(run.now(), &it.into()))
+            run.now().safety.requested().into_iter().all(|it| !is_chosen(run.now(), &it.into()))
         }
         "heard" => claim.nodes("voters").iter().all(|voter| {
-            let mut received = run.steps.iter().filter_map(|step| step.letter.as_deref());
-            received.any(|it| (it.from(), it.to(), it.kind().line) == (voter, claim.node("node"), "accepted"))
+            let mut received = run.steps.iter().filter_map(|step| step.message.as_deref());
+            received.any(|it| {
+                (it.from(), it.to(), it.kind().script_name) == (voter, claim.node("node"), "accepted")
+            })
         }),
         "proposer-not-told" => {
-            !run.sent().any(|it| it.kind().line == "decide" && it.to() == claim.node("node"))
+            !run.sent().any(|it| it.kind().script_name == "decide" && it.to() == claim.node("node"))
         }
         "nobody-tells" => !run.sent().any(|it| {
-            let is_news = it.kind().line == "decide" && it.to() == claim.node("node");
+            let is_news = it.kind().script_name == "decide" && it.to() == claim.node("node");
             is_news && it.field("value") == Some(value.clone())
         }),
         _ => return None,
@@ -334,7 +338,7 @@ fn transactions(claim: &Claim<'_>, key: &str) -> Option<bool> {
 fn health(claim: &Claim<'_>, key: &str) -> Option<bool> {
     let facts = claim.run.now();
     let has_leaders = !["two-phase-commit", "active"].contains(&facts.profile.name);
-    let leads = || claim.run.node(claim.node("node")).status.doing == Activity::Leads;
+    let leads = || claim.run.node(claim.node("node")).status.activity == Activity::Leading;
     let has_moved_on = |other: &NodeFacts| {
         let leader = claim.run.node(claim.node("node"));
         match (other.field("promised"), leader.field("proposer")) {
@@ -358,9 +362,11 @@ fn health(claim: &Claim<'_>, key: &str) -> Option<bool> {
         }
         "in-doubt" => facts
             .config
-            .all()
+            .node_ids()
             .all(|it| claim.nodes("names").contains(it) == (get(facts, it, "locked") == true.into())),
-        "room" => facts.config.all().all(|it| facts.connected_to(it).len() as u64 <= claim.number("count")),
+        "room" => {
+            facts.config.node_ids().all(|it| facts.connected_to(it).len() as u64 <= claim.number("count"))
+        }
         "next-try" => {
             let due = facts.time + claim.number("time");
             has_leaders
@@ -377,8 +383,8 @@ fn health(claim: &Claim<'_>, key: &str) -> Option<bool> {
 
 /// The value of a field. An entry stays the same when a snapshot replaces it.
 fn read(node: &NodeFacts, part: FieldPart) -> Datum {
-    match (part.of, node.read(part)) {
-        (Selector::Index(index), _) if index <= node.compacted() => {
+    match (part.selector, node.read(part)) {
+        (Selector::Index(index), _) if index <= node.snapshot_index() => {
             node.log().unwrap().entry(index).map(ToString::to_string).into()
         }
         (_, log @ Datum::Entries(_)) => log.last_index().into(),
@@ -400,8 +406,8 @@ fn field(claim: &Claim<'_>, key: &str) -> Option<bool> {
     };
     let field = match claim.question {
         Question::Why(Subject::Part(_, part)) => part.field,
-        Question::Why(Subject::Node(_)) => profile.fields.iter().find(|field| field.word == word)?,
-        _ => profile.office?,
+        Question::Why(Subject::Node(_)) => profile.fields.iter().find(|field| field.why_name == word)?,
+        _ => profile.role_field?,
     };
     let part =
         if let Datum::Number(index) = claim.value("index") { field.index(index) } else { field.whole() };

@@ -5,15 +5,15 @@ use super::past::get;
 use super::runs::Run;
 use super::{Claim, answers};
 use synod::i18n::Language;
-use synod::model::{Activity, Answer, AnyEnvelope, Datum, Event, NodeFacts, NodeId, NodeSet, UiText};
+use synod::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, NodeId, NodeSet, RequestStatus, UiText};
 use synod::sim::Step;
-use synod::why::Past;
+use synod::why::CausalHistory;
 use synod::why::question::{self, Focus, Part, Question};
 
 fn focus(run: &Run) -> Focus {
     let facts = run.now();
     let node = facts.nodes[facts.step as usize % facts.nodes.len()].id;
-    let message = facts.messages.first().map(|in_flight| in_flight.letter.id());
+    let message = facts.messages.first().map(|in_flight| in_flight.message.id());
     Focus { first_step: facts.step.saturating_sub(facts.step % 4), node, message }
 }
 
@@ -32,11 +32,15 @@ pub fn listed(run: &Run) -> Vec<Question> {
             "{wording}\n{}",
             run.session.script()
         );
-        let answer = question.answer(&mut Past::new(history), &facts);
-        assert!(!answer.says.is_empty(), "no answer to {wording}\n{}", run.session.script());
+        let answer = question.answer(&mut CausalHistory::new(history), &facts);
+        assert!(!answer.sentences.is_empty(), "no answer to {wording}\n{}", run.session.script());
         let is_forecast =
             |text: &UiText| ["why-not.tried-", "why-not.trial-"].iter().any(|it| text.key.starts_with(it));
-        assert!(!answer.says.iter().any(is_forecast), "a forecast for {wording}\n{}", run.session.script());
+        assert!(
+            !answer.sentences.iter().any(is_forecast),
+            "a forecast for {wording}\n{}",
+            run.session.script()
+        );
         wordings.push(wording);
     }
     question::all(history, &facts, focus(run))
@@ -46,7 +50,8 @@ pub fn listed(run: &Run) -> Vec<Question> {
 pub fn own_sentences(run: &Run, question: &Question) -> Vec<UiText> {
     let mut sentences = Vec::new();
     for part in question.parts.iter().filter(|part| !matches!(part, Part::Why(_) | Part::WhyNot(_))) {
-        let says = part.answer(&mut Past::new(run.session.history()), &run.session.facts()).says;
+        let says =
+            part.answer(&mut CausalHistory::new(run.session.history()), &run.session.facts()).sentences;
         // The rest of this answer is that of `why-not win`.
         let count = if *part == Part::Winners { 1 } else { says.len() };
         sentences.extend(says.into_iter().take(count));
@@ -59,7 +64,7 @@ pub fn is_complete(text: &UiText) -> bool {
     Language::all().all(|language| {
         let entry = language.with_detail(true).catalog().get(&text.key);
         let mut names = entry.split("{{ ").skip(1).filter_map(|placeholder| placeholder.split(' ').next());
-        entry != text.key && names.all(|name| text.values.iter().any(|(known, _)| *known == name))
+        entry != text.key && names.all(|name| text.arguments.iter().any(|(known, _)| *known == name))
     })
 }
 
@@ -91,7 +96,7 @@ fn about_cluster(claim: &Claim<'_>, key: &str) -> Option<bool> {
     Some(match key {
         "question.violation" => {
             let mut names =
-                facts.ledger.violations.iter().map(|it| format!("guarantee.{}.name", it.guarantee));
+                facts.safety.violations.iter().map(|it| format!("guarantee.{}.name", it.guarantee));
             names.any(|name| claim.value("kind") == name.into())
         }
         "why.nobody-leads" => facts.leaders().next().is_none(),
@@ -99,7 +104,7 @@ fn about_cluster(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "question.chosen-slots" => !answers::chosen(facts).is_empty(),
         "why-not.ask-choose" | "question.chance" => !answers::chosen(facts).contains(&value),
         "question.entry-chance" => {
-            let committed = &synod::protocol::raft::terms(&facts.ledger).committed;
+            let committed = &synod::protocol::raft::raft_record(&facts.safety).longest_applied;
             committed.term_at(claim.number("index")) != Some(claim.number("term"))
         }
         "question.accepted-only" => {
@@ -115,29 +120,29 @@ fn about_cluster(claim: &Claim<'_>, key: &str) -> Option<bool> {
 fn about_node(claim: &Claim<'_>, key: &str, node: &NodeFacts) -> Option<bool> {
     let run = claim.run;
     let facts = run.now();
-    let leads = node.status.doing == Activity::Leads;
-    let has_request = |argument: &str, is_so: fn(&Answer) -> bool| {
-        let mut requests = facts.clients.newest().map(|(_, request)| request);
+    let leads = node.status.activity == Activity::Leading;
+    let has_request = |argument: &str, is_so: fn(&RequestStatus) -> bool| {
+        let mut requests = facts.clients.newest_first().map(|(_, request)| request);
         requests.any(|it| {
-            it.node == node.id && Datum::from(&it.command) == claim.value(argument) && is_so(&it.answer)
+            it.node == node.id && Datum::from(&it.command) == claim.value(argument) && is_so(&it.status)
         })
     };
 
     Some(match key.strip_suffix(&format!("-{}", facts.profile.name)).unwrap_or(key) {
-        "why.client-waits" => has_request("command", |answer| matches!(answer, Answer::Nothing)),
-        "why.reader-waits" => has_request("key", |answer| matches!(answer, Answer::Nothing)),
-        "why.client-unanswered" => has_request("command", |answer| matches!(answer, Answer::Unknown)),
+        "why.client-waits" => has_request("command", |answer| matches!(answer, RequestStatus::Pending)),
+        "why.reader-waits" => has_request("key", |answer| matches!(answer, RequestStatus::Pending)),
+        "why.client-unanswered" => has_request("command", |answer| matches!(answer, RequestStatus::Unknown)),
         "question.office" => leads && node.field("role") == Some(claim.value("value")),
         "question.request" => node.up && would_reject(run, node.id),
         "question.cannot-win" => {
-            let mut random = crate::common::random::Numbers(0);
-            !super::future::can_win_with_log(run.session.present(), node.id, &mut random)
+            let mut random = crate::common::random::Rng(0);
+            !super::future::can_win_with_log(run.session.cluster(), node.id, &mut random)
         }
         "question.on-majority" => {
             let entry = |node: &NodeFacts| node.log().unwrap().digest_at(claim.number("index"));
             let Some(Datum::Nodes(voters)) = node.field("members") else { return Some(false) };
             let copies = voters.iter().filter(|voter| entry(run.node(*voter)) == entry(node)).count();
-            leads && !node.is_final(claim.number("index")) && 2 * copies > voters.len()
+            leads && !node.knows_committed(claim.number("index")) && 2 * copies > voters.len()
         }
         "question.stale" => leads && facts.leaders().any(|other| other.status.epoch > node.status.epoch),
         _ => return has_not_happened(claim, key.strip_prefix("why-not.ask-")?, node),
@@ -151,15 +156,15 @@ fn has_not_happened(claim: &Claim<'_>, word: &str, node: &NodeFacts) -> Option<b
     let has_granted = |reply: &str| {
         let mut requests = run.sent().filter(|it| (it.from(), it.to()) == (requester().id, node.id));
         let request =
-            requests.rfind(|it| ["vote", "prevote", "prepare", "propose"].contains(&it.kind().line));
+            requests.rfind(|it| ["vote", "prevote", "prepare", "propose"].contains(&it.kind().script_name));
         let answers_it =
             |it: &dyn AnyEnvelope| request.is_some_and(|request| it.reply_to() == Some(request.id()));
-        run.sent().any(|it| answers_it(it) && it.kind().line == reply && !is_refusal(it))
+        run.sent().any(|it| answers_it(it) && it.kind().script_name == reply && !is_refusal(it))
     };
 
     Some(match word {
         "win" => true,
-        "lead" => node.status.doing != Activity::Leads,
+        "lead" => node.status.activity != Activity::Leading,
         "vote" => {
             let has_voted = node.epoch == requester().epoch && node.vote() == Some(requester().id.into());
             // A given state has votes without messages.
@@ -170,15 +175,15 @@ fn has_not_happened(claim: &Claim<'_>, word: &str, node: &NodeFacts) -> Option<b
         "accept" => !has_granted("accepted"),
         "append" => {
             let log = requester().log().unwrap();
-            node.log().unwrap().common(&log) < log.last_index()
+            node.log().unwrap().common_prefix_len(&log) < log.last_index()
         }
-        "commit" => !node.is_final(index()),
+        "commit" => !node.knows_committed(index()),
         "apply" => matches!(node.field("last_applied"), Some(Datum::Number(last)) if last < index()),
         "decide" => node.field("decided") == Some(Datum::Nothing) && !answers::chosen(run.now()).is_empty(),
         "acknowledge" => super::losses::is_pending(run.now(), node.id, index()),
         "outcome" => ["yes", "open"].contains(&transaction_state(run.now(), node.id, index()).as_str()),
         "propose" => {
-            let newest = run.sent().rfind(|it| it.from() == node.id && it.kind().line == "propose");
+            let newest = run.sent().rfind(|it| it.from() == node.id && it.kind().script_name == "propose");
             newest.is_some_and(|it| it.field("value") == Some(claim.value("other")))
                 && claim.value("other") != claim.value("value")
         }
@@ -187,15 +192,19 @@ fn has_not_happened(claim: &Claim<'_>, word: &str, node: &NodeFacts) -> Option<b
 }
 
 fn would_reject(run: &Run, node: NodeId) -> bool {
-    let mut cluster = run.session.present().fork();
-    let command = (run.now().profile.wish)(run.now().clients.len() as usize + 1);
+    let mut cluster = run.session.cluster().fork();
+    let command = (run.now().profile.default_command)(run.now().clients.len() as usize + 1);
     super::future::apply(&mut *cluster, &Event::Request(node, command.into()));
-    cluster.clients().newest().next().is_some_and(|(_, request)| matches!(request.answer, Answer::Refused(_)))
+    cluster
+        .clients()
+        .newest_first()
+        .next()
+        .is_some_and(|(_, request)| matches!(request.status, RequestStatus::Refused(_)))
 }
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     let kind = message.kind();
-    kind.line == "refuse" || message.field(kind.tells) == Some(Datum::Flag(false))
+    kind.script_name == "refuse" || message.field(kind.outcome_field) == Some(Datum::Flag(false))
 }
 
 /// The name of the rule in the key of a question or answer, with its special case.
@@ -207,8 +216,8 @@ fn rule(claim: &Claim<'_>) -> String {
 fn did_it(claim: &Claim<'_>, question: &Question) -> Option<bool> {
     let mut doers = NodeSet::default();
     // The causes of a timeout belong to the answer, and are no deed.
-    for part in question.parts.iter().filter(|part| !matches!(part, Part::Silence(_))) {
-        let Part::Deed { step, .. } = part else { return Some(false) };
+    for part in question.parts.iter().filter(|part| !matches!(part, Part::Timeout(_))) {
+        let Part::Action { step, .. } = part else { return Some(false) };
         let step = claim.run.step(*step)?;
         doers.insert(step.node?);
         if !has_effect(&rule(claim), step)? {
@@ -220,8 +229,8 @@ fn did_it(claim: &Claim<'_>, question: &Question) -> Option<bool> {
 
 /// Whether a step has the effect that the question about a rule presumes.
 fn has_effect(rule: &str, step: &Step) -> Option<bool> {
-    let (before, after) = step.change.as_ref()?;
-    let sends = |kind: &str| step.sent.iter().any(|it| it.kind().line == kind && !is_refusal(&**it));
+    let (before, after) = step.before_and_after.as_ref()?;
+    let sends = |kind: &str| step.sent.iter().any(|it| it.kind().script_name == kind && !is_refusal(&**it));
     let agrees = || step.sent.iter().any(|it| !is_refusal(&**it));
     let changes = |field: &str| before.field(field) != after.field(field);
     let is_one_of =
@@ -229,19 +238,21 @@ fn has_effect(rule: &str, step: &Step) -> Option<bool> {
     let protocol = after.profile.name;
 
     Some(match rule {
-        "bug" => step.reasons.iter().any(|reason| reason.broken.is_some()),
+        "bug" => step.reasons.iter().any(|reason| reason.bug.is_some()),
         "ask-first" => sends("prevote") || after.epoch > before.epoch,
         "grant-vote" => sends("vote-reply"),
-        "majority-of-votes" | "lead" | "take-over" => after.status.doing == Activity::Leads,
+        "majority-of-votes" | "lead" | "take-over" => after.status.activity == Activity::Leading,
         "newer-term" => after.epoch > before.epoch,
         "step-down" | "candidate-yields" | "quorum-silent" | "leader-removed" | "lead-ends" | "deposed" => {
             after.status != before.status
         }
-        "delete-conflict" => before.log()?.common(&after.log()?) < before.log()?.last_index(),
+        "delete-conflict" => before.log()?.common_prefix_len(&after.log()?) < before.log()?.last_index(),
         "append-entries" => changes("log"),
         "back-up" => changes("next_index"),
         "commit-by-majority" | "follow-commit" => changes("commit_index"),
-        "withdraw" => before.status.doing == Activity::Asks && after.status.doing == Activity::Rests,
+        "withdraw" => {
+            before.status.activity == Activity::Campaigning && after.status.activity == Activity::Following
+        }
         "behind" => sends("learn"),
         "send-snapshot" => sends("snapshot"),
         "promise" | "promise-reports" => sends("promise"),
@@ -256,10 +267,10 @@ fn has_effect(rule: &str, step: &Step) -> Option<bool> {
         "commit" | "tell-commit" => sends("commit"),
         "presume-abort" => sends("abort"),
         "in-doubt" => sends("inquire"),
-        "read-waits" | "read-asks" => matches!(step.event, Event::Read(..)) || step.letter.is_some(),
+        "read-waits" | "read-asks" => matches!(step.event, Event::Read(..)) || step.message.is_some(),
         "change-waits" => !changes("members"),
         "old-view" => before.has_same_state(after),
-        _ if is_one_of("tell") => !step.told.is_empty(),
+        _ if is_one_of("tell") => !step.acknowledged.is_empty(),
         _ if is_one_of("abort do undo") => changes("transactions"),
         _ if is_one_of("election-timeout called") => after.epoch > before.epoch,
         _ if is_one_of("new-ballot") => sends("prepare"),
@@ -282,16 +293,16 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
     claim.text.key.strip_prefix("rule.because.")?;
     let run = claim.run;
     let step = run.step(claim.number("moment"))?;
-    let (before, after) = step.change.as_ref()?;
+    let (before, after) = step.before_and_after.as_ref()?;
     let received = |kind: &'static str| {
         let earlier =
             run.steps[..step.number as usize].iter().filter(|it| matches!(it.event, Event::Deliver(_)));
         earlier
-            .filter_map(|it| it.letter.as_deref())
-            .filter(move |it| it.to() == before.id && it.kind().line == kind)
+            .filter_map(|it| it.message.as_deref())
+            .filter(move |it| it.to() == before.id && it.kind().script_name == kind)
     };
     let is_majority = |name| claim.nodes(name).len() >= run.now().config.quorum();
-    let everyone = Some(Datum::Nodes(run.now().config.all().collect()));
+    let everyone = Some(Datum::Nodes(run.now().config.node_ids().collect()));
     let is_plain_raft = || before.field("members") == everyone && after.field("members") == everyone;
     let end = |term, index| (claim.number(term), claim.number(index));
     let has_no_higher_promise = || match (before.field("promised"), claim.value("ballot")) {
@@ -300,8 +311,8 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
     };
 
     let holds = match &*rule(claim) {
-        "election-timeout" | "ask-first" | "retry" | "take-over" => matches!(step.event, Event::Fire(..)),
-        "election-timeout-prevote" => step.letter.as_ref()?.kind().line == "prevote-reply",
+        "election-timeout" | "ask-first" | "retry" | "take-over" => matches!(step.event, Event::Timeout(..)),
+        "election-timeout-prevote" => step.message.as_ref()?.kind().script_name == "prevote-reply",
         "grant-vote" => {
             let is_free = before.epoch < claim.number("term") || before.vote() == Some(Datum::Nothing);
             is_free && end("last_term", "last_index") >= end("own_term", "own_index")
@@ -314,7 +325,9 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
         "commit-by-majority" => !is_plain_raft() || is_majority("holders"),
         "promise" | "promise-reports" | "accept" | "accept-raises-promise" => has_no_higher_promise(),
         "refuse-prepare" | "refuse-propose" | "refuse-heartbeat" => !has_no_higher_promise(),
-        "behind" => !before.is_final(claim.number("hole")) && claim.number("hole") <= claim.number("last"),
+        "behind" => {
+            !before.knows_committed(claim.number("hole")) && claim.number("hole") <= claim.number("last")
+        }
         "lead" => is_majority("promises"),
         "chosen" => is_majority("voters"),
         "free-choice" if before.profile.name == "paxos" => {
@@ -329,9 +342,10 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
                     received("promise").filter(counted).any(|it| it.from() == node && reports_nothing(it))
                 })
         }
-        "abort-after-no" => {
-            step.letter.as_ref().is_some_and(|it| it.kind().line == "no" && it.from() == claim.node("voter"))
-        }
+        "abort-after-no" => step
+            .message
+            .as_ref()
+            .is_some_and(|it| it.kind().script_name == "no" && it.from() == claim.node("voter")),
         "abort" => {
             let is_late = |it: &dyn AnyEnvelope| {
                 it.field("transaction") == Some(claim.value("transaction"))
@@ -341,7 +355,5 @@ pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
         }
         _ => true,
     };
-    Some(
-        holds && before.id == claim.node("node") && step.reasons.iter().all(|reason| reason.broken.is_none()),
-    )
+    Some(holds && before.id == claim.node("node") && step.reasons.iter().all(|reason| reason.bug.is_none()))
 }

@@ -1,13 +1,13 @@
 //! Checks what the round tracker says in words, in runs with injected bugs, lost disks and competing proposers.
 
 use super::runs::{self, Run};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::harness::session;
 use crate::screen::picture::overview::argument;
 use crate::screen::words::narration::OVERTAKEN;
 use synod::diagram::overview;
-use synod::model::overview::{Round, RoundState};
+use synod::model::overview::{RoundState, TrackedRound};
 use synod::model::{Datum, Event, NodeSet, labels};
 use synod::sim::Simulation;
 
@@ -21,7 +21,7 @@ fn check_blocked(sim: &dyn Simulation, context: &str) -> usize {
         let Some(blocked) = blocked_nodes(&round) else { continue };
         let mut future = sim.fork();
         for _ in 0..PATIENCE {
-            let Some((event, time)) = future.next() else { break };
+            let Some((event, time)) = future.next_event() else { break };
             future.apply(&event, time).unwrap();
         }
 
@@ -35,7 +35,7 @@ fn check_blocked(sim: &dyn Simulation, context: &str) -> usize {
     checked
 }
 
-fn blocked_nodes(round: &Round) -> Option<NodeSet> {
+fn blocked_nodes(round: &TrackedRound) -> Option<NodeSet> {
     let RoundState::Stuck(why) = &round.state else { return None };
     let Datum::Nodes(nodes) = argument(why, "names") else { return None };
     (why.key == "tracker.blocked").then_some(nodes)
@@ -49,11 +49,11 @@ fn check_slots(run: &Run, context: &str) -> usize {
             let mut sent = run.steps[..number].iter().flat_map(|step| &step.sent);
             let value = argument(&round.title, "value").to_string();
             let is_proposed = sent.any(|message| {
-                (message.kind().line, Some(message.from())) == ("propose", round.node)
+                (message.kind().script_name, Some(message.from())) == ("propose", round.owner)
                     && message.field("slot") == Some(argument(&round.title, "index"))
                     && message
                         .field("value")
-                        .is_some_and(|it| labels::command(&it.to_string()) == value || !it.is_truthy())
+                        .is_some_and(|it| labels::short_command(&it.to_string()) == value || !it.is_truthy())
             });
             assert!(is_proposed, "{context}, step {number}: {:?}", round.title);
             checked += 1;
@@ -66,14 +66,14 @@ fn check_slots(run: &Run, context: &str) -> usize {
 fn a_blocked_participant_stays_in_doubt_while_the_coordinator_is_down() {
     let mut checked = 0;
     for seed in runs::seeds(by_tier(4, 300)) {
-        let run = Run::random("two-phase-commit", seed, &mut Numbers(seed));
+        let run = Run::random("two-phase-commit", seed, &mut Rng(seed));
         let history = run.session.history();
         for moment in history.path(history.cursor()) {
             let (mut sim, _) = history.replay(moment);
             // This fails if the coordinator is already down.
             let crash = Event::Crash(sim.facts().nodes[0].id);
             sim.apply(&crash, sim.time()).ok();
-            checked += check_blocked(&*sim, &format!("seed {seed}, step {}", sim.step()));
+            checked += check_blocked(&*sim, &format!("seed {seed}, step {}", sim.step_count()));
         }
     }
     assert!(checked > 0);
@@ -82,7 +82,7 @@ fn a_blocked_participant_stays_in_doubt_while_the_coordinator_is_down() {
 #[test]
 fn a_participant_that_may_abort_alone_is_not_blocked() {
     let script = ["request n1 n2-=30 n3+=30", "deliver n1>n2", "deliver n1>n3", "crash n1"];
-    let blocked = |bugs| check_blocked(session("two-phase-commit", bugs, &script).present(), "script");
+    let blocked = |bugs| check_blocked(session("two-phase-commit", bugs, &script).cluster(), "script");
     assert_eq!((blocked(&[]), blocked(&["abort-alone"])), (1, 0));
 }
 
@@ -93,7 +93,7 @@ fn the_round_of_a_slot_names_the_value_that_its_leader_proposed() {
     assert!(check_slots(&Run::of(session("multi-paxos", &[], &lines), false), &overtaken) > 0);
 
     for seed in runs::seeds(by_tier(2, 200)) {
-        let run = Run::random("multi-paxos", seed, &mut Numbers(seed));
+        let run = Run::random("multi-paxos", seed, &mut Rng(seed));
         if !run.is_given {
             check_slots(&run, &format!("seed {seed}"));
         }

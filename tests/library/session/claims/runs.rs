@@ -1,7 +1,7 @@
 //! Random runs of every protocol, with the state after each step.
 
 use crate::common::options;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use std::ops::Range;
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
@@ -54,7 +54,7 @@ pub struct Run {
 }
 
 impl Run {
-    pub fn random(name: &str, seed: u64, random: &mut Numbers) -> Run {
+    pub fn random(name: &str, seed: u64, random: &mut Rng) -> Run {
         let is_joint = name == JOINT_RAFT;
         let is_separate = name == SEPARATE_PAXOS;
         let has_elections = name == ELECTING_PAXOS;
@@ -94,7 +94,7 @@ impl Run {
     pub fn of(session: Session, is_given: bool) -> Run {
         synod::i18n::require_arguments();
         let history = session.history();
-        let mut sim = history.start();
+        let mut sim = history.initial_cluster();
         let mut steps = Vec::new();
         let mut states = vec![sim.facts()];
         for id in history.path(history.cursor()) {
@@ -107,7 +107,7 @@ impl Run {
 
     /// Whether the nodes follow the protocol, keep their disks, and have no past before the trace.
     pub fn is_correct(&self) -> bool {
-        self.now().broken.is_empty() && !self.is_given && !self.has_lost_disk()
+        self.now().injected_bugs.is_empty() && !self.is_given && !self.has_lost_disk()
     }
 
     pub fn has_lost_disk(&self) -> bool {
@@ -147,19 +147,19 @@ pub fn is_unaffected(before: &dyn Simulation, event: &Event, time: u64) -> bool 
         let step = sim.apply(event, time).ok()?;
         let node = sim.node(step.node?);
         let fields: Vec<Datum> = sim.profile().fields.iter().map(|field| node.read(field.whole())).collect();
-        let sent: Vec<_> = step.sent.iter().map(|it| (it.to(), it.kind().line, it.fields())).collect();
+        let sent: Vec<_> = step.sent.iter().map(|it| (it.to(), it.kind().script_name, it.fields())).collect();
         Some(format!("{fields:?} {sent:?}"))
     };
 
     let mut correct = before.fork();
-    for bug in before.facts().broken {
-        correct.apply(&Event::Mend(bug), before.time()).unwrap();
+    for bug in before.facts().injected_bugs {
+        correct.apply(&Event::FixBug(bug), before.time()).unwrap();
     }
     result(before.fork()) == result(correct)
 }
 
 /// The command that sets up the cluster, with the size, options and injected bug of this seed.
-fn cluster(profile: &Profile, is_joint: bool, seed: u64, random: &mut Numbers) -> String {
+fn cluster(profile: &Profile, is_joint: bool, seed: u64, random: &mut Rng) -> String {
     let name = profile.name;
     let nodes = if is_joint { 5 } else { [3, 3, 4, 3, 5, 3, 3][seed as usize % 7] };
     let joint = if is_joint { "option=members=3 option=joint=on" } else { "" };
@@ -210,11 +210,11 @@ fn at_proposer(line: &str, facts: &Facts) -> Vec<String> {
 }
 
 fn has_elections(session: &Session) -> bool {
-    session.setup().profile().name == "raft" || session.setup().line().contains("elections=on")
+    session.setup().profile().name == "raft" || session.setup().cluster_command().contains("elections=on")
 }
 
 /// Runs a random command for each number. Number 0 starts the protocol.
-fn wander(session: &mut Session, numbers: Range<usize>, has_mishaps: bool, random: &mut Numbers) {
+fn wander(session: &mut Session, numbers: Range<usize>, has_mishaps: bool, random: &mut Rng) {
     let name = session.setup().profile().name;
     for number in numbers {
         let line = match number {
@@ -231,15 +231,15 @@ fn wander(session: &mut Session, numbers: Range<usize>, has_mishaps: bool, rando
 }
 
 /// Delivers up to `most` messages in random order, which stops in the middle of a round.
-fn shuffle(session: &mut Session, most: usize, random: &mut Numbers) {
+fn shuffle(session: &mut Session, most: usize, random: &mut Rng) {
     for _ in 0..random.below(most + 1) {
         let Some(message) = random.pick(&session.facts().messages) else { return };
-        attempt(session, [format!("deliver {}", message.letter.id())]);
+        attempt(session, [format!("deliver {}", message.message.id())]);
     }
 }
 
 /// n1 and n2 compete, and a node may crash in the middle of that. Some runs then go back and continue on a branch.
-fn contest(session: &mut Session, seed: u64, random: &mut Numbers) {
+fn contest(session: &mut Session, seed: u64, random: &mut Rng) {
     let name = session.setup().profile().name;
     let nodes = session.facts().nodes.len();
     let has_elections = has_elections(session);
@@ -298,7 +298,7 @@ fn given(protocol: &str, seed: u64) -> Option<&'static str> {
 }
 
 /// Now and then, a read, or a crash with a restart. In between, the disk may be wiped or restored.
-fn mishap(session: &Session, random: &mut Numbers) -> Vec<String> {
+fn mishap(session: &Session, random: &mut Rng) -> Vec<String> {
     let facts = session.facts();
     let node = random.below(facts.nodes.len()) + 1;
     let between = match random.below(32) {
@@ -312,7 +312,7 @@ fn mishap(session: &Session, random: &mut Numbers) -> Vec<String> {
 }
 
 /// Commands that begin a change, often during an outage that keeps it in the joint configuration.
-fn joint_change(random: &mut Numbers) -> Vec<String> {
+fn joint_change(random: &mut Rng) -> Vec<String> {
     let outages =
         ["heal", "cut n1,n2,n3 | n4,n5", "cut n1,n4,n5 | n2,n3", "cut n1,n2 | n3,n4,n5", "crash n4"];
     let lists = ["n3,n4,n5", "n1,n4,n5", "n4,n5,n2:learner", "n1,n2,n3,n4,n5", "n4"];
@@ -341,13 +341,14 @@ pub fn request(protocol: &str, node: usize, number: usize) -> String {
     }
 }
 
-fn command(session: &Session, number: usize, random: &mut Numbers) -> String {
-    let (facts, sim) = (session.facts(), session.present());
+fn command(session: &Session, number: usize, random: &mut Rng) -> String {
+    let (facts, sim) = (session.facts(), session.cluster());
     let count = facts.nodes.len();
     let (node, other) = (random.below(count) + 1, random.below(count) + 1);
     let leader = facts.newest_leader().map_or(node, |leader| usize::from(leader.id.number()));
-    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.letter.id().to_string());
-    let timers: Vec<Event> = sim.enabled().into_iter().filter(|it| matches!(it, Event::Fire(..))).collect();
+    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.message.id().to_string());
+    let timers: Vec<Event> =
+        sim.enabled_events().into_iter().filter(|it| matches!(it, Event::Timeout(..))).collect();
     let is_raft = facts.profile.name == "raft";
     match random.below(36) {
         0..8 => format!("deliver {message}"),
@@ -378,9 +379,9 @@ pub fn has_miscounted(
     sender: synod::model::NodeId,
 ) -> bool {
     let own = steps.iter().rev().filter(|step| step.node == Some(node));
-    let mut current = own.take_while(|step| !matches!(step.event, Event::Fire(..)));
+    let mut current = own.take_while(|step| !matches!(step.event, Event::Timeout(..)));
     current.any(|step| {
-        step.letter.as_ref().is_some_and(|reply| reply.from() == sender)
-            && step.reasons.iter().any(|reason| reason.broken.is_some())
+        step.message.as_ref().is_some_and(|reply| reply.from() == sender)
+            && step.reasons.iter().any(|reason| reason.bug.is_some())
     })
 }

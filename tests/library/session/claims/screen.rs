@@ -6,14 +6,14 @@
 
 use super::Results;
 use super::runs::{self, Run};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::{FULL, by_tier};
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::{App, app, lab, session, until_quiet};
 use crate::screen::picture::overview::argument;
 use raw::Raw;
 use synod::i18n::Language;
-use synod::model::overview::Round;
+use synod::model::overview::TrackedRound;
 use synod::model::{Datum, Facts, NodeFacts, NodeSet, UiText};
 use synod::session::Session;
 use synod::tui::lab::Notice;
@@ -42,7 +42,7 @@ struct Claim<'a> {
     raw: &'a Raw,
     text: &'a UiText,
     /// The round that it is about. Only its title and its node are trusted.
-    round: Option<&'a Round>,
+    round: Option<&'a TrackedRound>,
 }
 
 impl<'a> Claim<'a> {
@@ -74,7 +74,7 @@ impl<'a> Claim<'a> {
 
     /// The node that drives the round.
     fn owner(self) -> &'a NodeFacts {
-        self.raw.node(self.round.and_then(|round| round.node).unwrap())
+        self.raw.node(self.round.and_then(|round| round.owner).unwrap())
     }
 
     fn names(self) -> NodeSet {
@@ -176,7 +176,7 @@ impl Audit<'_> {
                 stall.extend(notice.texts().cloned());
                 stalled = rounds
                     .iter()
-                    .rfind(|round| round.title == notice.title && round.node == Some(notice.owner));
+                    .rfind(|round| round.title == notice.title && round.owner == Some(notice.owner));
             }
             Some(Notice::Info(_) | Notice::Hint(_)) => texts.extend(self.advice()),
             _ => {}
@@ -189,7 +189,7 @@ impl Audit<'_> {
             let verdict = cards::check(&text.key).map(|check| check(Claim { raw, text, round: None }));
             self.record(&text.key, std::slice::from_ref(text), verdict);
         }
-        for round in rounds.iter().map(Round::shown) {
+        for round in rounds.iter().map(TrackedRound::round_to_show) {
             for text in &tracker::texts(round) {
                 self.check(Claim { raw, text, round: Some(round) });
             }
@@ -201,7 +201,7 @@ impl Audit<'_> {
     }
 
     fn check_clients(&mut self, raw: &Raw) {
-        for node in raw.now.config.all() {
+        for node in raw.now.config.node_ids() {
             let shown = lab(&self.app).client_at(node, Language::En.catalog());
             if let Some(required) = clients::required(node, raw) {
                 let is_shown = shown.as_ref().is_some_and(|(number, _)| {
@@ -221,7 +221,7 @@ impl Audit<'_> {
     }
 
     /// Takes one random action.
-    fn act(&mut self, number: usize, random: &mut Numbers) {
+    fn act(&mut self, number: usize, random: &mut Rng) {
         match random.below(20) {
             0..7 => self.press("→"),
             7..9 => self.press("space"),
@@ -233,11 +233,11 @@ impl Audit<'_> {
 }
 
 /// A command that starts a round or gets in its way.
-fn disturbance(facts: &Facts, number: usize, random: &mut Numbers) -> String {
+fn disturbance(facts: &Facts, number: usize, random: &mut Rng) -> String {
     let count = facts.nodes.len();
     let node = 1 + random.below(count);
     let leader = facts.newest_leader().map_or(1, |leader| usize::from(leader.id.number()));
-    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.letter.id().to_string());
+    let message = random.pick(&facts.messages).map_or(String::new(), |it| it.message.id().to_string());
     let third_group: Vec<String> = (3..=count).map(|node| format!("n{node}")).collect();
 
     match random.below(18) {
@@ -271,7 +271,7 @@ fn conclude(results: &Results, expected: &[&str]) {
 fn refute(protocol: &str, count: u64, expected: &[&str]) {
     let mut results = Results::default();
     for seed in runs::seeds(count) {
-        let random = &mut Numbers(seed);
+        let random = &mut Rng(seed);
         let mut audit = Audit::new(Run::random(protocol, seed, random).session, &mut results);
         for number in 0..ACTIONS {
             audit.check_screen();

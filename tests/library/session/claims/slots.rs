@@ -2,17 +2,17 @@
 
 use super::Claim;
 use super::past::get;
-use synod::model::{Datum, Event, Facts, Reading};
+use synod::model::{Datum, Event, FactSource, Facts};
 
 /// The values that are chosen in a slot.
 pub fn chosen(facts: &Facts, slot: u64) -> Vec<Datum> {
-    let fact = facts.profile.facts.iter().find(|fact| fact.name.name == "chosen").unwrap();
-    let Reading::Outcome(read) = fact.read else { panic!("`chosen` is an outcome") };
+    let fact = facts.profile.facts.iter().find(|fact| fact.signature.name == "chosen").unwrap();
+    let FactSource::SafetyHistory(read) = fact.source else { panic!("`chosen` is an outcome") };
     let value = |item| match item {
         Datum::Record(parts) if parts[0].1 == slot.into() => Some(parts[1].1.clone()),
         _ => None,
     };
-    read(&facts.ledger).items().unwrap().into_iter().filter_map(value).collect()
+    read(&facts.safety).items().unwrap().into_iter().filter_map(value).collect()
 }
 
 /// Whether the sentence is true; `None` if it is of another kind.
@@ -26,8 +26,9 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         value => Some(value),
     };
     let about_slot = || run.sent().filter(|it| it.field("slot") == Some(slot().into()));
-    let was_proposed =
-        || about_slot().any(|it| it.kind().line == "propose" && it.field("value") == Some(value.clone()));
+    let was_proposed = || {
+        about_slot().any(|it| it.kind().script_name == "propose" && it.field("value") == Some(value.clone()))
+    };
     let in_phase = |phase: &'static str| {
         let expected = [("phase", phase.into()), ("ballot", claim.value("ballot"))];
         since(&|facts| matches!(own(facts, "proposer"), Datum::Record(parts) if parts.starts_with(&expected)))
@@ -42,8 +43,9 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
                 && chosen(run.now(), slot()).contains(&value)
                 && since(&|facts| !chosen(facts, slot()).is_empty())
         }
-        "why-not.slot-unsent" => !about_slot()
-            .any(|it| it.to() == claim.node("node") && ["accepted", "decide"].contains(&it.kind().line)),
+        "why-not.slot-unsent" => !about_slot().any(|it| {
+            it.to() == claim.node("node") && ["accepted", "decide"].contains(&it.kind().script_name)
+        }),
         "why-not.slot-open" => chosen(run.now(), slot()).is_empty(),
         "why-not.slot-lost" => was_proposed() && chosen(run.now(), slot()).contains(&claim.value("other")),
         "why-not.slot-abandoned" => was_proposed() && chosen(run.now(), slot()).is_empty(),

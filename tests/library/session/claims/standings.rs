@@ -5,7 +5,7 @@ use super::past::get;
 use crate::common::options;
 use crate::screen::picture::overview::voter_sets;
 use synod::model::{AnyEnvelope, Datum, Event, NodeId};
-use synod::search::exact::Finding;
+use synod::search::exact::ItemVerdict;
 
 /// Whether the sentence is true; `None` if it is of another kind.
 pub fn holds(claim: &Claim<'_>) -> Option<bool> {
@@ -16,16 +16,17 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         |node, field| matches!(get(run.now(), node, field), Datum::Nodes(set) if set.contains(owner()));
     let delivered = |from: NodeId, to: NodeId| {
         let deliveries = run.steps.iter().filter(|step| matches!(step.event, Event::Deliver(_)));
-        deliveries.filter(move |step| step.letter.as_deref().is_some_and(|it| is_between(it, from, to)))
+        deliveries.filter(move |step| step.message.as_deref().is_some_and(|it| is_between(it, from, to)))
     };
     let is_in_flight = |from, to, held| {
-        run.now().messages.iter().any(|flight| is_between(&*flight.letter, from, to) && flight.held == held)
+        run.now().messages.iter().any(|flight| is_between(&*flight.message, from, to) && flight.held == held)
     };
     let has_received = |kind: &str| {
         let has_replied = |voter: &NodeId| {
             let is_own_copy = kind == "append-reply" && *voter == owner();
             is_own_copy
-                || delivered(*voter, owner()).any(|step| step.letter.as_ref().unwrap().kind().line == kind)
+                || delivered(*voter, owner())
+                    .any(|step| step.message.as_ref().unwrap().kind().script_name == kind)
         };
         let voters = if kind == "append-reply" {
             voter_sets(run.node(owner()))[0]
@@ -40,7 +41,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "round.has-promises" => has_received("promise"),
         "round.has-acceptances" => has_received("accepted"),
         "round.has-copies" | "round.has-confirmations" | "round.has-joint" => has_received("append-reply"),
-        "round.has-with-bug" => !run.now().broken.is_empty(),
+        "round.has-with-bug" => !run.now().injected_bugs.is_empty(),
         "round.request-in-flight" => each(&|voter| is_in_flight(owner(), voter, false)),
         "round.request-delayed" => each(&|voter| is_in_flight(owner(), voter, true)),
         "round.reply-in-flight" => each(&|voter| is_in_flight(voter, owner(), false)),
@@ -58,7 +59,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "why.still-possible" => claim.value("values").items()?.iter().all(|value| {
             // `outlook` tries to refute these verdicts.
             run.session.exact_outlook().unwrap().findings.iter().any(|finding| {
-                let Finding::Value(found) = finding else { return false };
+                let ItemVerdict::Value(found) = finding else { return false };
                 Datum::from(found.value.clone().flatten()) == *value && finding.has_run()
             })
         }),
@@ -72,7 +73,8 @@ fn is_between(message: &dyn AnyEnvelope, from: NodeId, to: NodeId) -> bool {
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     let kind = message.kind();
-    ["refuse", "no"].contains(&kind.line) || message.field(kind.tells) == Some(Datum::Flag(false))
+    ["refuse", "no"].contains(&kind.script_name)
+        || message.field(kind.outcome_field) == Some(Datum::Flag(false))
 }
 
 /// Whether a node has sent a voter a message of its current term that leaves out none of its entries.

@@ -4,7 +4,7 @@
 //! unless it has a check here. Some things must not go unsaid either, such as a refusal or a forgotten vote.
 
 use super::runs::{self, Run};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::harness::{app, session};
 use crate::screen::picture::overview::argument;
@@ -36,11 +36,12 @@ struct Trace {
 
 impl Trace {
     fn of(history: &History) -> Trace {
-        let mut sim = history.start();
+        let mut sim = history.initial_cluster();
         let mut trace = Trace { steps: Vec::new(), states: vec![sim.facts()], silently_changed: Vec::new() };
         for id in history.path(history.cursor()) {
             let moment = history.moment(id).unwrap();
-            let is_correct = sim.facts().broken.is_empty() || !matches!(moment.event, Event::Deliver(_));
+            let is_correct =
+                sim.facts().injected_bugs.is_empty() || !matches!(moment.event, Event::Deliver(_));
             let is_changed = !is_correct && !runs::is_unaffected(&*sim, &moment.event, moment.time);
             let step = sim.apply(&moment.event, moment.time).unwrap();
             if is_changed && !has_bug(&step) {
@@ -70,7 +71,7 @@ struct Claim<'a> {
 
 impl<'a> Claim<'a> {
     fn value(self, name: &str) -> Datum {
-        let found = self.text.values.iter().find(|(known, _)| *known == name);
+        let found = self.text.arguments.iter().find(|(known, _)| *known == name);
         found.map_or(Datum::Nothing, |(_, value)| value.clone())
     }
 
@@ -113,7 +114,9 @@ impl<'a> Claim<'a> {
     fn each_step(self, test: impl Fn(&Step, &NodeFacts, &NodeFacts) -> bool) -> bool {
         self.each("node", |node| {
             let mut own = self.steps().iter().filter(|step| step.node == Some(node));
-            own.any(|step| step.change.as_ref().is_some_and(|(before, after)| test(step, before, after)))
+            own.any(|step| {
+                step.before_and_after.as_ref().is_some_and(|(before, after)| test(step, before, after))
+            })
         })
     }
 
@@ -125,14 +128,14 @@ impl<'a> Claim<'a> {
     /// Whether a node has ever sent a message of this type that passes a test.
     fn has_sent(self, node: NodeId, kind: &str, test: impl Fn(&dyn AnyEnvelope) -> bool) -> bool {
         let mut sent = self.past().iter().flat_map(|step| &step.sent);
-        sent.any(|it| it.from() == node && it.kind().line == kind && test(&**it))
+        sent.any(|it| it.from() == node && it.kind().script_name == kind && test(&**it))
     }
 
     /// The messages of this type that the acting node has received from another.
     fn received(self, from: NodeId, kind: &'static str) -> impl Iterator<Item = &'a dyn AnyEnvelope> {
         let deliveries = self.past().iter().filter(|step| matches!(step.event, Event::Deliver(_)));
-        let messages = deliveries.filter_map(|step| step.letter.as_deref());
-        messages.filter(move |it| it.from() == from && it.kind().line == kind)
+        let messages = deliveries.filter_map(|step| step.message.as_deref());
+        messages.filter(move |it| it.from() == from && it.kind().script_name == kind)
     }
 
     fn has_happened(self, test: impl Fn(&Step) -> bool) -> bool {
@@ -147,7 +150,7 @@ impl<'a> Claim<'a> {
 
 fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     let is_false = |name| message.field(name) == Some(Datum::Flag(false));
-    ["refuse", "no"].contains(&message.kind().line) || is_false("vote_granted") || is_false("success")
+    ["refuse", "no"].contains(&message.kind().script_name) || is_false("vote_granted") || is_false("success")
 }
 
 /// Whether a leader knows that a follower's log matches up to this index, and has no later entry to check.
@@ -160,7 +163,7 @@ pub fn has_confirmed(leader: &NodeFacts, follower: NodeId, index: u64) -> bool {
 }
 
 fn has_bug(step: &Step) -> bool {
-    step.reasons.iter().any(|reason| reason.broken.is_some())
+    step.reasons.iter().any(|reason| reason.bug.is_some())
 }
 
 fn holds(claim: Claim<'_>) -> Option<bool> {
@@ -175,7 +178,7 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         }
         ["rule", _, _, "alone" | "alone-short"] | ["account", "no-heartbeat", _] => {
             // The only voter may send heartbeats to learners once it has won.
-            let is_silent = |step: &Step| step.sent.iter().all(|it| it.kind().line == "append");
+            let is_silent = |step: &Step| step.sent.iter().all(|it| it.kind().script_name == "append");
             let is_campaign = ["election-timeout", "ask-first"].contains(&path[2]);
             Some(claim.each_step(|step, _, _| step.sent.is_empty() || (is_campaign && is_silent(step))))
         }
@@ -190,9 +193,8 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         ["rule", _, rule, part] => replication(claim, rule, part).or_else(|| usual(claim, rule, part)),
         // The cause of a restart is what a bug did in the crash.
         ["bug", name, ..] => {
-            let acts = |step: &Arc<Step>| {
-                step.reasons.iter().any(|it| it.broken.is_some_and(|bug| bug.name == name))
-            };
+            let acts =
+                |step: &Arc<Step>| step.reasons.iter().any(|it| it.bug.is_some_and(|bug| bug.name == name));
             let is_restart = claim.steps().iter().any(|step| matches!(step.event, Event::Restart(_)));
             let steps = if is_restart { claim.past() } else { claim.steps() };
             Some(steps.iter().any(acts))
@@ -201,8 +203,11 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
             Some(runs::has_miscounted(claim.past(), claim.node("node"), claim.node("sender")))
         }
         ["account", "check-skipped"] => {
-            let is_injected =
-                claim.now().broken.iter().any(|bug| claim.value("name") == String::from(bug.name).into());
+            let is_injected = claim
+                .now()
+                .injected_bugs
+                .iter()
+                .any(|bug| claim.value("name") == String::from(bug.name).into());
             let mut own = claim
                 .steps()
                 .iter()
@@ -211,25 +216,26 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
             Some(is_injected && is_same)
         }
         ["event", "crash", "in-term" | "in-view"] => Some(claim.each_step(|_, before, _| {
-            before.status.doing == synod::model::Activity::Leads && before.epoch == claim.number("epoch")
+            before.status.activity == synod::model::Activity::Leading && before.epoch == claim.number("epoch")
         })),
         ["event", "crash", "in-ballot"] => Some(claim.each_step(|_, before, _| {
             let ballot = synod::model::Ballot { round: before.status.epoch, proposer: before.id };
-            before.status.doing == synod::model::Activity::Leads && claim.value("ballot") == ballot.into()
+            before.status.activity == synod::model::Activity::Leading
+                && claim.value("ballot") == ballot.into()
         })),
         ["account", subject, _] => network_and_clients(claim, subject),
         ["event", "restart", part @ ("wiped" | "restored")] => Some(has_lost_disk(claim, part == "wiped")),
         ["event", "slow", "timed-out"] => Some(claim.once(|facts| {
             let link = (claim.node("from"), claim.node("node"));
-            let mut on_link = facts.messages.iter().filter(|it| (it.letter.from(), it.letter.to()) == link);
-            facts.slow.iter().any(|(slow, _)| *slow == link)
-                && on_link.any(|it| it.due == it.sent + claim.number("time"))
+            let mut on_link = facts.messages.iter().filter(|it| (it.message.from(), it.message.to()) == link);
+            facts.slow_links.iter().any(|(slow, _)| *slow == link)
+                && on_link.any(|it| it.due == it.sent_at + claim.number("time"))
         })),
         ["event", "heal", "idle"] => {
-            Some(claim.trace.states[claim.shown.from].cuts.iter().all(|cut| cut.is_empty()))
+            Some(claim.trace.states[claim.shown.from].cut_links.iter().all(|cut| cut.is_empty()))
         }
         ["event", "crash", "in-office"] => {
-            Some(claim.each_step(|_, before, _| claim.value("role") == before.status.word.into()))
+            Some(claim.each_step(|_, before, _| claim.value("role") == before.status.role_key.into()))
         }
         ["event", name, ..] => Some(claim.steps().iter().any(|step| {
             let verb = name.split('-').next().unwrap().replace("partition", "cut");
@@ -267,7 +273,7 @@ fn is_out_of_order(trace: &Trace, shown: &Shown) -> bool {
             let rule = text.key.strip_prefix("rule.")?.split('.').nth(1).filter(|_| is_about_node)?;
             step.reasons
                 .iter()
-                .rposition(|it| it.rule.name == rule && it.value("slot") == argument(text, "slot"))
+                .rposition(|it| it.rule.name == rule && it.argument("slot") == argument(text, "slot"))
         });
         !positions.is_sorted()
     })
@@ -278,9 +284,8 @@ fn usual(claim: Claim<'_>, wording: &str, part: &str) -> Option<bool> {
     // Acceptances share one sentence, whether or not they raise a promise.
     let is_worded =
         |rule: &str| wording.starts_with(rule) || (wording, rule) == ("accept", "accept-raises-promise");
-    let applies = |step: &Step| {
-        step.reasons.iter().any(|reason| reason.broken.is_none() && is_worded(reason.rule.name))
-    };
+    let applies =
+        |step: &Step| step.reasons.iter().any(|reason| reason.bug.is_none() && is_worded(reason.rule.name));
     USUAL_PARTS.contains(&part).then(|| claim.each_step(|step, _, _| applies(step)))
 }
 
@@ -303,9 +308,9 @@ fn loss_holds(claim: Claim<'_>, part: &str) -> bool {
 
 fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
     let verb = match subject {
-        "replies" => return Some(claim.each_step(|step, _, _| !step.told.is_empty())),
+        "replies" => return Some(claim.each_step(|step, _, _| !step.acknowledged.is_empty())),
         "violates" => {
-            let mut violations = claim.steps().iter().flat_map(|step| &step.broke);
+            let mut violations = claim.steps().iter().flat_map(|step| &step.violations);
             return Some(violations.any(|it| claim.value("kind").to_string().contains(it.guarantee)));
         }
         "dropped" | "dropped-own" | "cut-off" | "undeliverable" => "drop",
@@ -331,7 +336,7 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
             _ => true,
         };
         is_explained
-            && steps.any(|step| step.letter.as_ref().is_some_and(|it| (it.from(), it.to()) == (from, to)))
+            && steps.any(|step| step.message.as_ref().is_some_and(|it| (it.from(), it.to()) == (from, to)))
     };
     Some(claim.each("from", |from| claim.each("to", |to| happened(from, to))))
 }
@@ -339,7 +344,7 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
 /// Two-phase commit, primary-backup and active replication.
 fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     let is_of_transaction = |message: &dyn AnyEnvelope| claim.agrees(message, "transaction", "transaction");
-    let forgets_votes = claim.now().broken.iter().any(|bug| bug.name == "forget-yes");
+    let forgets_votes = claim.now().injected_bugs.iter().any(|bug| bug.name == "forget-yes");
     let state = |node: &NodeFacts, state: &str| {
         let wanted: Datum = format!("{}:{state}", claim.number("transaction")).into();
         node.field("transactions").and_then(|all| all.items()).is_some_and(|all| all.contains(&wanted))
@@ -355,8 +360,11 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             is_rival && claim.value("rival") != claim.value("command")
         }
         ("in-doubt", "again") => {
-            let inquiries =
-                claim.past().iter().flat_map(|step| &step.sent).filter(|it| it.kind().line == "inquire");
+            let inquiries = claim
+                .past()
+                .iter()
+                .flat_map(|step| &step.sent)
+                .filter(|it| it.kind().script_name == "inquire");
             inquiries.filter(|it| it.from() == claim.node("node") && is_of_transaction(&***it)).count() > 1
         }
         ("restart", "unpersisted") => {
@@ -400,10 +408,10 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let [old, new] =
                 [before, after].map(|node| node.read(synod::protocol::passive::fields::WRITES.whole()));
             let (old, new) = (old.log().unwrap(), new.log().unwrap());
-            old.last_index() - old.common(new) == claim.number("count")
+            old.last_index() - old.common_prefix_len(new) == claim.number("count")
         }),
         ("tell", "one") => claim.each_step(|step, _, _| {
-            step.told.iter().any(|(it, _)| Datum::from(it) == claim.value("command"))
+            step.acknowledged.iter().any(|(it, _)| Datum::from(it) == claim.value("command"))
         }),
         ("tell", "all") => claim.value("count") == claim.value("backups"),
         ("take-state", "follows" | "later") => claim.each_step(|_, before, after| before.epoch < after.epoch),
@@ -434,7 +442,7 @@ fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
     if is_out_of_order(trace, shown) {
         return Some("the order of events");
     }
-    if steps.iter().any(|step| !step.broke.is_empty()) && !says(&["violates"]) {
+    if steps.iter().any(|step| !step.violations.is_empty()) && !says(&["violates"]) {
         return Some("the violation");
     }
     let refuses = |step: &Arc<Step>| !has_bug(step) && step.sent.iter().any(|it| is_refusal(&**it));
@@ -445,10 +453,10 @@ fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
     let reports = |step: &Arc<Step>| {
         let is_late = step.reasons.iter().any(|reason| reason.rule.name == "late-promise");
         let reported =
-            step.letter.as_ref().and_then(|it| it.field("accepted_value")).filter(Datum::is_truthy);
-        is_late && reported.is_some_and(|value| value != step.reasons[0].value("value"))
+            step.message.as_ref().and_then(|it| it.field("accepted_value")).filter(Datum::is_truthy);
+        is_late && reported.is_some_and(|value| value != step.reasons[0].argument("value"))
     };
-    let ignores_reports = trace.states[shown.to].broken.iter().any(|bug| bug.name == "own-value");
+    let ignores_reports = trace.states[shown.to].injected_bugs.iter().any(|bug| bug.name == "own-value");
     let is_silent =
         !ignores_reports && !shown.texts.iter().any(|text| text.key.starts_with("rule.paxos.late-promise"));
     (steps.iter().any(reports) && is_silent && !steps.iter().any(|step| has_bug(step)))
@@ -484,9 +492,10 @@ fn watch(run: Run) -> (Trace, Vec<Shown>) {
 /// Whether a single step leaves the explanation of an earlier one on the screen, as an idle heartbeat may.
 fn is_kept(trace: &Trace, shown: &Shown, previous: Option<&Shown>) -> bool {
     let step = &trace.steps[shown.from];
-    let is_quiet =
-        step.broke.is_empty() && step.told.is_empty() && !step.sent.iter().any(|it| is_refusal(&**it));
-    let is_traffic = matches!(step.event, Event::Fire(..) | Event::Deliver(_) | Event::Drop(_));
+    let is_quiet = step.violations.is_empty()
+        && step.acknowledged.is_empty()
+        && !step.sent.iter().any(|it| is_refusal(&**it));
+    let is_traffic = matches!(step.event, Event::Timeout(..) | Event::Deliver(_) | Event::Drop(_));
     shown.to == shown.from + 1 && is_quiet && is_traffic && previous.is_some_and(|it| it.texts == shown.texts)
 }
 
@@ -496,7 +505,7 @@ fn refute(protocol: &str, runs: u64, expected: &[&str]) {
     let mut refuted: BTreeMap<String, String> = BTreeMap::new();
 
     for seed in runs::seeds(runs) {
-        let (trace, all) = watch(Run::random(protocol, seed, &mut Numbers(seed)));
+        let (trace, all) = watch(Run::random(protocol, seed, &mut Rng(seed)));
         for (index, shown) in all.iter().enumerate() {
             if is_kept(&trace, shown, index.checked_sub(1).map(|previous| &all[previous])) {
                 continue;

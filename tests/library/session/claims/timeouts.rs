@@ -2,12 +2,12 @@
 
 use super::runs::Run;
 use super::{Claim, Question, attempts, questions, steps};
-use crate::common::random::Numbers;
-use crate::common::sessions::played;
+use crate::common::random::Rng;
+use crate::common::sessions::session_from_script;
 use crate::common::tier::by_tier;
 use synod::model::{Activity, AnyEnvelope, Event, Facts, NodeId, Timer, UiText};
 use synod::sim::Step;
-use synod::why::{Past, Subject};
+use synod::why::{CausalHistory, Subject};
 
 /// Each cluster, with the commands after which n1 leads and every timer has just been reset.
 const CLUSTERS: [&str; 3] = [
@@ -17,7 +17,7 @@ const CLUSTERS: [&str; 3] = [
 ];
 
 fn leads(facts: &Facts, node: NodeId) -> bool {
-    facts.node(node).unwrap().status.doing == Activity::Leads
+    facts.node(node).unwrap().status.activity == Activity::Leading
 }
 
 fn due(facts: &Facts, node: NodeId, timer: &Timer) -> Option<u64> {
@@ -26,13 +26,13 @@ fn due(facts: &Facts, node: NodeId, timer: &Timer) -> Option<u64> {
 
 /// The last step that moved the deadline of the timer which fires in this step.
 pub fn timer_start(run: &Run, fired: usize) -> usize {
-    let Event::Fire(node, timer, _) = run.steps[fired - 1].event else {
+    let Event::Timeout(node, timer, _) = run.steps[fired - 1].event else {
         panic!("no timeout in step {fired}")
     };
     let has_moved_timer = |number: &usize| {
         let event = &run.steps[number - 1].event;
         // A new range sets the timer anew, even if that gives the old deadline.
-        let is_rearmed = matches!(event, Event::Timeouts(changed, _) if *changed == node);
+        let is_rearmed = matches!(event, Event::SetTimeouts(changed, _) if *changed == node);
         let has_moved = due(&run.states[*number], node, timer) != due(&run.states[number - 1], node, timer);
         is_rearmed || (has_moved && *event != Event::Resume(node))
     };
@@ -45,7 +45,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     let cause = key.strip_prefix("why.silence-").or((key == "why.timed-out").then_some(key))?;
     let (run, node, fired) = (claim.run, claim.node("node"), claim.number("timeout") as usize);
     let timeout = &run.steps[fired - 1];
-    let Event::Fire(owner, timer, _) = timeout.event else { return Some(false) };
+    let Event::Timeout(owner, timer, _) = timeout.event else { return Some(false) };
 
     let is_forced = due(&run.states[fired - 1], node, timer) > Some(timeout.time);
     let started = timer_start(run, fired);
@@ -57,7 +57,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "no-leader" => run.states[..fired].iter().all(|facts| facts.leaders().next().is_none()),
         "short-timer" => {
             let step = run.step(claim.number("moment"))?;
-            matches!(step.event, Event::Timeouts(own, Some(range)) if own == node && range.0 < 150)
+            matches!(step.event, Event::SetTimeouts(own, Some(range)) if own == node && range.0 < 150)
         }
         _ => leader_holds(claim, cause, started, fired)? && !attempts::blames_older_leader(claim, started),
     };
@@ -72,10 +72,10 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
     let leads_after = |number: usize| leads(&run.states[number], leader);
 
     let is_on_link = |message: &dyn AnyEnvelope| (message.from(), message.to()) == (leader, node);
-    let meets_message = |step: &Step| step.letter.as_deref().is_some_and(is_on_link);
+    let meets_message = |step: &Step| step.message.as_deref().is_some_and(is_on_link);
     let wait = &run.steps[started..fired - 1];
     let drops = || wait.iter().filter(|step| matches!(step.event, Event::Drop(_)) && meets_message(step));
-    let flights = || run.states[fired - 1].messages.iter().filter(|flight| is_on_link(&*flight.letter));
+    let flights = || run.states[fired - 1].messages.iter().filter(|flight| is_on_link(&*flight.message));
     let count = claim.number("count") as usize;
 
     Some(match cause {
@@ -101,16 +101,18 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
             !is_cut(moment - 1) && has_stopped_message
         }
         "slow" => {
-            let is_slow = run.states[moment].slow.iter().any(|(link, _)| *link == (leader, node));
-            let late = flights().filter(|flight| flight.letter.step() as usize > moment);
-            matches!(step().event, Event::Slow(..)) && is_slow && late.count() >= count
+            let is_slow = run.states[moment].slow_links.iter().any(|(link, _)| *link == (leader, node));
+            let late = flights().filter(|flight| flight.message.sent_in_step() as usize > moment);
+            matches!(step().event, Event::SetLatency(..)) && is_slow && late.count() >= count
         }
         "lost" => {
             let since: Vec<_> = drops().filter(|drop| drop.number as usize >= moment).collect();
             since.len() >= count && since[0].number as usize == moment
         }
-        "delayed" => flights().any(|flight| flight.held && step().event == Event::Hold(flight.letter.id())),
-        "in-flight" => flights().any(|flight| !flight.held && flight.letter.step() as usize == moment),
+        "delayed" => flights().any(|flight| flight.held && step().event == Event::Hold(flight.message.id())),
+        "in-flight" => {
+            flights().any(|flight| !flight.held && flight.message.sent_in_step() as usize == moment)
+        }
         "ignored" => moment > started && matches!(step().event, Event::Deliver(_)) && meets_message(step()),
         "unsent" => {
             // A message from the node's own leader resets its timer, even if the deadline stays the same by chance.
@@ -123,7 +125,7 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
 
             let mut sent = wait.iter().flat_map(|step| &step.sent).filter(|it| is_on_link(&***it));
             leads_after(fired - 1)
-                && !sent.any(|it| ["append", "heartbeat", "update"].contains(&it.kind().line))
+                && !sent.any(|it| ["append", "heartbeat", "update"].contains(&it.kind().script_name))
         }
         _ => return None,
     })
@@ -132,9 +134,9 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
 /// The causes of the timeout in a step, each of which must be true. Those that quote a deed are left out.
 #[track_caller]
 pub fn checked_causes(run: &Run, step: u64) -> Vec<String> {
-    let mut past = Past::new(run.session.history());
+    let mut past = CausalHistory::new(run.session.history());
     let subject = Subject::Moment(past.id(step));
-    let sentences = subject.answer(&mut past, &run.session.facts()).unwrap().says;
+    let sentences = subject.answer(&mut past, &run.session.facts()).unwrap().sentences;
 
     for text in &sentences {
         let claim = Claim { run, question: &Question::Offered, text };
@@ -151,11 +153,11 @@ pub fn checked_causes(run: &Run, step: u64) -> Vec<String> {
 }
 
 fn is_timeout(step: &Step) -> bool {
-    matches!(step.event, Event::Fire(_, timer, _) if ["election", "takeover"].contains(&timer.name))
+    matches!(step.event, Event::Timeout(_, timer, _) if ["election", "takeover"].contains(&timer.name))
 }
 
 pub fn play(script: &str) -> Run {
-    Run::of(played(&script.replace("; ", "\n")), false)
+    Run::of(session_from_script(&script.replace("; ", "\n")), false)
 }
 
 /// The causes of the first timeout after a set-up.
@@ -232,7 +234,7 @@ pub fn under_random_faults(setup: &str, seed: u64) -> Run {
         "request N x=1",
     ];
 
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut session = play(&setup.replace("nodes=", &format!("seed={seed} nodes="))).session;
     for _ in 0..6 {
         let fault = random.one_of(&faults).replace('N', random.one_of(&["n1", "n2", "n3"]));

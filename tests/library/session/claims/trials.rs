@@ -4,8 +4,8 @@ use super::past::get;
 use super::runs::Run;
 use super::{Claim, Question, slots};
 use synod::catalog::{Setup, protocol};
-use synod::model::{Answer, Datum, Facts, NodeFacts, NodeId, UiText};
-use synod::protocol::raft::terms;
+use synod::model::{Datum, Facts, NodeFacts, NodeId, RequestStatus, UiText};
+use synod::protocol::raft::raft_record;
 use synod::session::Session;
 use synod::sim::{Simulation, Step};
 
@@ -31,11 +31,11 @@ fn copy(run: &Run) -> Session {
 
 /// The commands that end the outage.
 fn repairs(facts: &Facts) -> Vec<String> {
-    let held = facts.messages.iter().filter(|it| it.held).map(|it| format!("release {}", it.letter.id()));
+    let held = facts.messages.iter().filter(|it| it.held).map(|it| format!("release {}", it.message.id()));
     let down = facts.down().iter().map(|node| format!("restart {node}"));
     let paused = facts.paused().iter().map(|node| format!("resume {node}"));
     let mut commands: Vec<String> = held.chain(down).chain(paused).collect();
-    if facts.cuts.iter().any(|cut| !cut.is_empty()) {
+    if facts.cut_links.iter().any(|cut| !cut.is_empty()) {
         commands.push("heal".into());
     }
     commands
@@ -51,10 +51,10 @@ struct Asked<'a> {
 impl Asked<'_> {
     /// Whether a step has brought about what was asked for, or has ruled it out.
     fn ending(&self, step: &Step, cluster: &dyn Simulation) -> Option<Ending> {
-        if let Some(violation) = step.broke.first() {
+        if let Some(violation) = step.violations.first() {
             return Some(Ending::Violated(violation.guarantee));
         }
-        let (_, node) = step.change.as_ref()?;
+        let (_, node) = step.before_and_after.as_ref()?;
         let (is_reached, is_lost) = match (self.word, &self.values[..]) {
             ("choose", [value]) => {
                 let chosen = super::answers::chosen(&cluster.facts());
@@ -67,11 +67,13 @@ impl Asked<'_> {
             ("commit", [_, Datum::Number(index)]) => {
                 let digest = |node: &NodeFacts| node.log().unwrap().digest_at(*index);
                 let held = digest(self.run.node(node.id));
-                (node.is_final(*index), held.is_some() && held != digest(node))
+                (node.knows_committed(*index), held.is_some() && held != digest(node))
             }
             ("decide", [_]) => (node.field("decided") != Some(Datum::Nothing), false),
-            ("decide", [_, Datum::Number(slot)]) => (node.is_final(*slot), false),
-            ("apply", [_, Datum::Number(slot)]) => ((1..=*slot).all(|slot| node.is_final(slot)), false),
+            ("decide", [_, Datum::Number(slot)]) => (node.knows_committed(*slot), false),
+            ("apply", [_, Datum::Number(slot)]) => {
+                ((1..=*slot).all(|slot| node.knows_committed(slot)), false)
+            }
             ("acknowledge", [_, Datum::Number(write)]) => {
                 let is_pending = super::losses::is_pending(&cluster.facts(), node.id, *write);
                 (!is_pending, node.field("role") != Some("primary".into()))
@@ -89,7 +91,7 @@ impl Asked<'_> {
     /// The first ending after these commands, each group of which is followed by a second of waiting.
     fn after(&self, stages: &[Vec<String>]) -> Option<Ending> {
         let mut session = copy(self.run);
-        let mut cluster = session.present().fork();
+        let mut cluster = session.cluster().fork();
         for line in stages.iter().flat_map(|lines| lines.iter().map(String::as_str).chain(["run 1000ms"])) {
             let mut steps = Vec::new();
             // A message that was duplicated and delayed is released only once.
@@ -108,9 +110,9 @@ impl Asked<'_> {
 /// A chosen command of Multi-Paxos is stuck only if its client's node has not applied the slot.
 fn slot_to_apply(facts: &Facts, command: &Datum) -> Option<Vec<Datum>> {
     let slot = (1..100).find(|slot| slots::chosen(facts, *slot).contains(command))?;
-    let mut requests = facts.clients.newest().map(|(_, request)| request);
-    let waiting =
-        requests.find(|it| matches!(it.answer, Answer::Nothing) && Datum::from(&it.command) == *command)?;
+    let mut requests = facts.clients.newest_first().map(|(_, request)| request);
+    let waiting = requests
+        .find(|it| matches!(it.status, RequestStatus::Pending) && Datum::from(&it.command) == *command)?;
     Some(vec![waiting.node.into(), slot.into()])
 }
 
@@ -139,14 +141,14 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         None => Asked { run, word, values: values.clone() },
     };
 
-    let command = (run.now().profile.wish)(run.now().clients.len() as usize + 1);
+    let command = (run.now().profile.default_command)(run.now().clients.len() as usize + 1);
     let request = vec![format!("request {} {command}", claim.node("contact"))];
     let waiting = vec![Vec::new()];
     let repair = vec![repairs(run.now())];
     let (stages, lesser) = match claim.value("way") {
-        Datum::Word("why-not.way-waiting") => (waiting, Vec::new()),
-        Datum::Word("why-not.way-repair") => (repair, vec![waiting]),
-        Datum::Word("why-not.way-request") => (vec![Vec::new(), request], vec![waiting, repair]),
+        Datum::Keyword("why-not.way-waiting") => (waiting, Vec::new()),
+        Datum::Keyword("why-not.way-repair") => (repair, vec![waiting]),
+        Datum::Keyword("why-not.way-request") => (vec![Vec::new(), request], vec![waiting, repair]),
         _ => (vec![repairs(run.now()), request], vec![waiting, repair]),
     };
     Some(lesser.iter().all(|less| asked.after(less).is_none()) && asked.after(&stages) == expected)
@@ -172,11 +174,11 @@ pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: 
     let first = Some(if violation == Some(0) { 2 } else { 0 });
 
     match (word, values) {
-        ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).is_final(*index) => {
-            let committed = &terms(&facts.ledger).committed;
+        ("commit", [Datum::Node(node), Datum::Number(index)]) if !run.node(*node).knows_committed(*index) => {
+            let committed = &raft_record(&facts.safety).longest_applied;
             let log = run.node(*node).log().unwrap();
             // A bug can get two entries committed at one index. The conflict with the applied one then comes first.
-            let has_rival = committed.common(&log) < committed.last_index().min(*index);
+            let has_rival = committed.common_prefix_len(&log) < committed.last_index().min(*index);
             assert_eq!(
                 position("why-not.commit-known") == first,
                 !has_rival && super::committed::is_committed_after(&log, *index, &run.states),
@@ -205,8 +207,8 @@ pub fn check_first_obstacle(run: &Run, word: &str, values: &[Datum], sentences: 
 /// Whether every other node of a correct cluster with fixed members has a more up-to-date log.
 fn is_behind_all(facts: &Facts, node: NodeId) -> bool {
     let end = |node: &NodeFacts| node.log().map(|log| (log.last_term(), log.last_index()));
-    let is_plain =
-        facts.broken.is_empty() && get(facts, node, "members") == Datum::Nodes(facts.config.all().collect());
+    let is_plain = facts.injected_bugs.is_empty()
+        && get(facts, node, "members") == Datum::Nodes(facts.config.node_ids().collect());
     is_plain
         && facts.nodes.iter().all(|other| other.id == node || end(other) > end(facts.node(node).unwrap()))
 }

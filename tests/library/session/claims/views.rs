@@ -6,7 +6,7 @@ use super::runs::Run;
 use synod::i18n::Language;
 use synod::model::{Activity, Datum, NodeSet};
 use synod::session::describe;
-use synod::sim::script::Placed;
+use synod::sim::script::LocatedText;
 
 /// The kind of a check, what was printed, and whether it is true.
 type Checked = (&'static str, String, bool);
@@ -41,7 +41,7 @@ pub fn is_prose(sentence: &str) -> bool {
 }
 
 fn show(run: &Run, view: &str) -> String {
-    run.session.show(Some(&Placed { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
+    run.session.show(Some(&LocatedText { text: view.into(), column: 1 }), Language::En.catalog()).unwrap()
 }
 
 pub fn check(run: &Run) -> Vec<Checked> {
@@ -71,26 +71,27 @@ fn steps(run: &Run) -> Vec<Checked> {
             is_prose(&line),
         ));
         if step.event.to_string().starts_with("restart") && line.contains("its promise for") {
-            let promised = step.change.as_ref().and_then(|(_, after)| after.field("promised")).unwrap();
+            let promised =
+                step.before_and_after.as_ref().and_then(|(_, after)| after.field("promised")).unwrap();
             all.push((
                 "a restart",
                 line.clone(),
                 line.contains(&format!("its promise for ballot {promised}")),
             ));
         }
-        let Some((before, after)) = &step.change else { continue };
+        let Some((before, after)) = &step.before_and_after else { continue };
         let voters = |nodes: NodeSet| {
             [before, after].iter().any(|it| match it.field("members") {
-                Some(Datum::Nodes(members)) => nodes.among(members) == nodes,
+                Some(Datum::Nodes(members)) => nodes.intersection(members) == nodes,
                 _ => true,
             })
         };
-        for reason in step.reasons.iter().filter(|reason| reason.broken.is_none()) {
+        for reason in step.reasons.iter().filter(|reason| reason.bug.is_none()) {
             let text = Language::En.catalog().reason(run.now().profile.name, reason);
             for name in ["answered", "votes", "holders"] {
-                if let Datum::Nodes(nodes) = reason.value(name)
+                if let Datum::Nodes(nodes) = reason.argument(name)
                     && text.contains("majority")
-                    && run.now().broken.is_empty()
+                    && run.now().injected_bugs.is_empty()
                 {
                     all.push(("a majority of voters", text.clone(), voters(nodes)));
                 }
@@ -131,7 +132,7 @@ fn cluster(run: &Run) -> Vec<Checked> {
     }
     for node in facts.nodes.iter().filter(|node| !node.up) {
         let line = text.lines().find(|line| line.starts_with(&format!("{} DOWN", node.id))).unwrap();
-        let mut volatile = facts.profile.node_facts().filter(|field| !field.is_on_disk());
+        let mut volatile = facts.profile.fact_fields().filter(|field| !field.is_on_disk());
         let is_blank =
             |name: &str| line.split_once(&format!("  {name} ")).is_none_or(|(_, rest)| rest.starts_with('–'));
         all.push(("a crashed node", line.into(), volatile.all(|field| is_blank(field.name))));
@@ -147,7 +148,7 @@ fn leaders(run: &Run) -> Checked {
         let is_listed = text
             .lines()
             .any(|line| line.starts_with(&format!("{} has ", node.id)) && line.contains(" since "));
-        is_listed == (has_leaders && node.status.doing == Activity::Leads)
+        is_listed == (has_leaders && node.status.activity == Activity::Leading)
     };
     let holds = text.contains("no long-lived leader") != has_leaders && facts.nodes.iter().all(is_right);
     ("show leaders", text, holds)
@@ -162,11 +163,11 @@ fn ends_of_leaderships(run: &Run) -> Vec<Checked> {
     let holds = |line: &str| {
         let first = step_after(line, "from step ").unwrap_or(0);
         let last = run.step(step_after(line, " in step ")?)?;
-        let (before, after) = last.change.as_ref()?;
+        let (before, after) = last.before_and_after.as_ref()?;
         let led = |step: u64| run.states[step as usize].node(before.id).unwrap().status == before.status;
         Some(
             line.starts_with(&format!("{} ", before.id))
-                && before.status.doing == Activity::Leads
+                && before.status.activity == Activity::Leading
                 && (first..last.number).all(led)
                 && (first == 0 || !led(first - 1))
                 && !led(last.number)
@@ -183,7 +184,7 @@ fn members(run: &Run) -> Checked {
     let (text, facts) = (show(run, "members"), run.now());
     let committed = &super::committed::committed_log(&run.states);
     let last_change = |log: &synod::model::Log| {
-        log.last(|it| it.command.as_ref().is_some_and(|it| it.starts_with("members=")))
+        log.last_index_where(|it| it.command.as_ref().is_some_and(|it| it.starts_with("members=")))
     };
     let expected = match committed.entry(last_change(committed)).and_then(|entry| entry.command.clone()) {
         Some(list) => {
@@ -194,8 +195,8 @@ fn members(run: &Run) -> Checked {
     };
     let is_marked = |node: &synod::model::NodeFacts| {
         let log = node.log().unwrap();
-        let is_ahead =
-            last_change(&log) > committed.common(&log) && node.field("members") != Some(expected.clone());
+        let is_ahead = last_change(&log) > committed.common_prefix_len(&log)
+            && node.field("members") != Some(expected.clone());
         let says = |line: &str| {
             line.split_once(" a change that is not committed")
                 .is_some_and(|(names, _)| names.contains(&node.id.to_string()))
@@ -203,18 +204,18 @@ fn members(run: &Run) -> Checked {
         !is_ahead || text.lines().any(says)
     };
     let holds = text.starts_with(&format!("Members: {expected}.")) && facts.nodes.iter().all(is_marked);
-    ("show members", text, holds || !facts.ledger.violations.is_empty())
+    ("show members", text, holds || !facts.safety.violations.is_empty())
 }
 
 /// A transaction counts as applied, or as free of locks, only if no participant is in doubt.
 fn transactions(run: &Run) -> Vec<Checked> {
     let facts = run.now();
-    let check = |prospect: synod::model::Prospect| {
-        let value = |name| prospect.values.iter().find(|(known, _)| *known == name).unwrap().1.clone();
+    let check = |outcome: synod::model::PossibleOutcome| {
+        let value = |name| outcome.arguments.iter().find(|(known, _)| *known == name).unwrap().1.clone();
         let those = |state: &str| {
             let wanted = Datum::from(format!("{}:{state}", value("transaction")));
             let has = |node: &_| get(facts, *node, "transactions").items().unwrap().contains(&wanted);
-            facts.config.all().filter(has).collect::<NodeSet>()
+            facts.config.node_ids().filter(has).collect::<NodeSet>()
         };
         let (status, first) = (value("kind").to_string(), facts.nodes[0].id);
         let holds = match &status["outlook.".len()..] {
@@ -233,5 +234,5 @@ fn transactions(run: &Run) -> Vec<Checked> {
         };
         ("the outcome of a transaction", status, holds)
     };
-    (facts.profile.purpose.prospects)(facts).into_iter().map(check).collect()
+    (facts.profile.liveness.possible_outcomes)(facts).into_iter().map(check).collect()
 }

@@ -8,7 +8,7 @@ use crate::protocol::paxos::{Paxos, Phase};
 
 /// A node with both roles is a proposer while it is working on a ballot, and otherwise an acceptor.
 pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
-    let paxos = node.of::<Paxos>();
+    let paxos = node.state_as::<Paxos>();
     let mut row = NodeRow::new(node, None);
     row.voter_sets = vec![facts.config.acceptors()];
 
@@ -22,7 +22,11 @@ pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     if node.up && !node.paused {
         row.role = if row.kind == CardKind::Usual { "table.acceptor" } else { "table.proposer" }.into();
     }
-    row.with_body(if paxos.role == Role::Proposer { proposer_body(paxos) } else { acceptor_body(paxos) })
+    row.with_card_lines(if paxos.role == Role::Proposer {
+        proposer_body(paxos)
+    } else {
+        acceptor_body(paxos)
+    })
 }
 
 fn acceptor_body(paxos: &Paxos) -> Vec<StateCell> {
@@ -46,7 +50,7 @@ fn proposer_body(paxos: &Paxos) -> Vec<StateCell> {
         ));
     } else if proposer.phase == Phase::Prepare && paxos.decided.is_none() {
         body.push(StateCell::of_text(
-            UiText::plain("map.wants").with("value", Tile::label(Some(&proposer.wish))),
+            UiText::plain("map.wants").with("value", Tile::label(Some(&proposer.client_value))),
         ));
     }
     body.extend(decision_line(paxos));
@@ -56,7 +60,7 @@ fn proposer_body(paxos: &Paxos) -> Vec<StateCell> {
 /// The promise of an acceptor of Paxos or Multi-Paxos.
 pub(crate) fn promise_line(promised: Option<Ballot>) -> StateCell {
     let Some(ballot) = promised else { return StateCell::of_text("map.no-promise".into()) };
-    StateCell::of_text(UiText::plain("map.promised").with("ballot", ballot)).hue(ballot.hue())
+    StateCell::of_text(UiText::plain("map.promised").with("ballot", ballot)).with_hue(ballot.hue())
 }
 
 fn accepted_line(paxos: &Paxos) -> StateCell {
@@ -64,7 +68,7 @@ fn accepted_line(paxos: &Paxos) -> StateCell {
         return StateCell::of_text("map.no-value".into());
     };
     let text = UiText::plain("map.accepted").with("value", Tile::label(Some(value))).with("ballot", *ballot);
-    StateCell::of_text(text).hue(ballot.hue())
+    StateCell::of_text(text).with_hue(ballot.hue())
 }
 
 fn decision_line(paxos: &Paxos) -> Option<StateCell> {

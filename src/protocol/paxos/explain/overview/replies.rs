@@ -4,7 +4,7 @@
 //! or its report would seem to have been ignored.
 
 use super::{ballot_of, messages, promised, proposed_value};
-use crate::model::overview::{Source, Tile};
+use crate::model::overview::{OverviewInput, Tile};
 use crate::model::{AnyEnvelope, Ballot, Datum, Event, MessageId, UiText};
 use crate::protocol::paxos::fields::PROMISES;
 use crate::protocol::paxos::message::{PROMISE, REFUSE};
@@ -31,7 +31,7 @@ enum Fate {
 type Promises<'a> = BTreeMap<(Ballot, usize), (&'a dyn AnyEnvelope, Fate)>;
 
 /// How each acceptor has last answered each ballot, short of accepting it, as far as that is still known.
-pub(super) fn prepare_replies(source: &Source<'_>) -> Replies {
+pub(super) fn prepare_replies(source: &OverviewInput<'_>) -> Replies {
     let mut replies = Replies::new();
     for node in &source.facts.nodes {
         if let Some(ballot) = promised(node) {
@@ -57,10 +57,10 @@ pub(super) fn prepare_replies(source: &Source<'_>) -> Replies {
     replies
 }
 
-fn promises<'a>(source: &Source<'a>) -> Promises<'a> {
+fn promises<'a>(source: &OverviewInput<'a>) -> Promises<'a> {
     let in_flight = source.facts.messages.iter().map(|flight| (flight.message().id(), Fate::InFlight));
     let mut fates: BTreeMap<MessageId, Fate> = in_flight.collect();
-    for step in source.steps {
+    for step in source.recent_steps {
         let Event::Deliver(id) = step.event else { continue };
         let fate = if step.has_changed(&PROMISES, source.facts) { Fate::Counted } else { Fate::Late };
         fates.entry(id).and_modify(|known| *known = fate.max(*known)).or_insert(fate);
@@ -78,8 +78,12 @@ fn promises<'a>(source: &Source<'a>) -> Promises<'a> {
     promises
 }
 
-fn promise_tile((ballot, acceptor): (Ballot, usize), promises: &Promises<'_>, source: &Source<'_>) -> Tile {
-    if source.facts.broken.contains(&&NO_PROMISE) {
+fn promise_tile(
+    (ballot, acceptor): (Ballot, usize),
+    promises: &Promises<'_>,
+    source: &OverviewInput<'_>,
+) -> Tile {
+    if source.facts.injected_bugs.contains(&&NO_PROMISE) {
         return reply_tile("table.answered".into(), ballot.hue());
     }
 
@@ -104,7 +108,7 @@ fn promise_tile((ballot, acceptor): (Ballot, usize), promises: &Promises<'_>, so
     };
 
     let hue = if matches!(fate, Fate::Late | Fate::Lost) { NO_HUE } else { ballot.hue() };
-    Tile { is_marked: fate != Fate::Counted, ..reply_tile(text, hue) }
+    Tile { marks_uncounted_promise: fate != Fate::Counted, ..reply_tile(text, hue) }
 }
 
 /// Whether a ballot has proposed another value than a promise reports, and has counted a higher report. The table loses
@@ -113,7 +117,7 @@ fn is_outranked(
     promise: &dyn AnyEnvelope,
     ballot: Ballot,
     promises: &Promises<'_>,
-    source: &Source<'_>,
+    source: &OverviewInput<'_>,
 ) -> bool {
     let proposed = proposed_value(ballot, source.facts).map(Datum::from);
     if proposed.is_none() || proposed == promise.field("accepted_value") {

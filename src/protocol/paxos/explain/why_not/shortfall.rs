@@ -11,28 +11,28 @@
 //! - `Stopped` applies if a node is down or paused.
 //! - `LostDisk` applies if a node's disk was wiped or restored.
 
-use crate::model::overview::Missing;
+use crate::model::overview::AwaitedNodes;
 use crate::model::{Ballot, Command, Datum, Facts, NodeFacts, NodeSet, Obstacle, UiText};
-use crate::protocol::paxos::Ballots;
+use crate::protocol::paxos::PaxosRecord;
 use crate::protocol::paxos::explain::overview::promised;
 use crate::protocol::paxos::explain::status;
 use crate::protocol::paxos::rules::PROMISES_MISSING;
 
 /// The obstacles of one ballot, by importance.
 #[derive(Default)]
-pub(crate) struct Shortfall {
+pub(crate) struct BallotObstacles {
     /// How far the ballot has come.
-    pub(crate) count: Vec<Obstacle>,
+    pub(crate) progress: Vec<Obstacle>,
     /// The higher promises that stand in its way.
-    pub(crate) rivals: Vec<Obstacle>,
+    pub(crate) higher_promises: Vec<Obstacle>,
     /// What became of its messages to the other acceptors.
     pub(crate) messages: Vec<Obstacle>,
 }
 
-impl Shortfall {
+impl BallotObstacles {
     /// All obstacles, the most important first.
     pub(crate) fn into_obstacles(self) -> impl Iterator<Item = Obstacle> {
-        self.count.into_iter().chain(self.rivals).chain(self.messages)
+        self.progress.into_iter().chain(self.higher_promises).chain(self.messages)
     }
 
     /// Too few nodes have promised a ballot.
@@ -41,7 +41,7 @@ impl Shortfall {
         ballot: Ballot,
         promises: NodeSet,
         facts: &Facts,
-    ) -> Shortfall {
+    ) -> BallotObstacles {
         let count = UiText::plain("why-not.few-promises")
             .with("node", ballot.proposer)
             .with("value", value)
@@ -50,63 +50,72 @@ impl Shortfall {
             .with("count", promises.len())
             .with("quorum", facts.config.quorum());
 
-        let mut shortfall = Shortfall { count: vec![Obstacle::Says(count)], ..Shortfall::default() };
-        shortfall.count.extend(PROMISES_MISSING.caveat(facts).map(Obstacle::Says));
-        shortfall.add_missing(ballot, status::promises(ballot, promises, facts).missing(), facts);
+        let mut shortfall =
+            BallotObstacles { progress: vec![Obstacle::Text(count)], ..BallotObstacles::default() };
+        shortfall.progress.extend(PROMISES_MISSING.bug_caveat(facts).map(Obstacle::Text));
+        shortfall.add_missing(
+            ballot,
+            status::promise_tally(ballot, promises, facts).uncounted_voters(),
+            facts,
+        );
         shortfall
     }
 
     /// Too few nodes have accepted a value with one ballot. Others may have accepted it with another.
     pub(crate) fn of_acceptances<V: PartialEq + Clone + Into<Datum>>(
-        ballots: &Ballots<V>,
+        ballots: &PaxosRecord<V>,
         value: &V,
         ballot: Ballot,
         slot: Option<u64>,
         facts: &Facts,
-    ) -> Shortfall {
+    ) -> BallotObstacles {
         let acceptances = acceptances_by_ballot(ballots, value);
         let in_this_ballot = acceptances.iter().find(|(accepted_ballot, _)| *accepted_ballot == ballot);
         let voters = in_this_ballot.map(|(_, voters)| *voters).unwrap_or_default();
 
-        let mut shortfall = Shortfall::default();
+        let mut shortfall = BallotObstacles::default();
         let proposed = ProposedValue { value: value.clone().into(), slot };
         let key = if voters.is_empty() { "why-not.none-accepted" } else { "why-not.few-accepted" };
-        shortfall.count.push(proposed.count_acceptances(key, ballot, voters, facts));
+        shortfall.progress.push(proposed.count_acceptances(key, ballot, voters, facts));
 
         // Acceptances of the same value at other ballots do not add up.
         for (other_ballot, other_voters) in acceptances {
             let additional: NodeSet = other_voters.iter().filter(|node| !voters.contains(*node)).collect();
             if !additional.is_empty() {
                 let key = "why-not.other-ballot";
-                shortfall.count.push(proposed.count_acceptances(key, other_ballot, additional, facts));
+                shortfall.progress.push(proposed.count_acceptances(key, other_ballot, additional, facts));
             }
         }
 
         // A voter that now stores a lower ballot has lost its disk.
         for voter in facts.nodes.iter().filter(|node| voters.contains(node.id)) {
             if stored_ballot(voter, slot) < Some(ballot) {
-                shortfall.count.push(Obstacle::LostDisk(voter.id));
+                shortfall.progress.push(Obstacle::LostDisk(voter.id));
             }
         }
 
         let nodes = facts.config.acceptors().without(voters);
-        shortfall.add_missing(ballot, Missing { nodes, exchange: status::proposal(ballot, slot) }, facts);
+        shortfall.add_missing(
+            ballot,
+            AwaitedNodes { nodes, messages: status::phase_2_messages(ballot, slot) },
+            facts,
+        );
         shortfall
     }
 
     /// Adds the obstacle of each acceptor that has not agreed.
-    fn add_missing(&mut self, ballot: Ballot, mut missing: Missing, facts: &Facts) {
+    fn add_missing(&mut self, ballot: Ballot, mut missing: AwaitedNodes, facts: &Facts) {
         // A Promise that is in flight still counts, and with a bug, a higher promise may stop nothing.
         let has_replied =
-            |node| facts.messages.iter().any(|flight| missing.exchange.is_grant(flight.message(), node));
-        for acceptor in facts.nodes.iter().filter(|node| facts.rules_hold() && !has_replied(node.id)) {
+            |node| facts.messages.iter().any(|flight| missing.messages.is_grant(flight.message(), node));
+        for acceptor in facts.nodes.iter().filter(|node| facts.assumptions_hold() && !has_replied(node.id)) {
             if let Some(promise) = higher_promise(acceptor, ballot)
                 && missing.nodes.remove(acceptor.id)
             {
-                self.rivals.push(promise);
+                self.higher_promises.push(promise);
             }
         }
-        self.messages.extend([Obstacle::Voters(missing), Obstacle::Stopped(ballot.proposer)]);
+        self.messages.extend([Obstacle::AwaitedVoters(missing), Obstacle::DownOrPaused(ballot.proposer)]);
     }
 }
 
@@ -132,7 +141,7 @@ impl ProposedValue {
         }
         let sentence =
             sentence.with("node", ballot.proposer).with("voters", voters).with("count", voters.len());
-        Obstacle::Says(sentence.with("quorum", facts.config.quorum()))
+        Obstacle::Text(sentence.with("quorum", facts.config.quorum()))
     }
 }
 
@@ -143,17 +152,17 @@ fn higher_promise(acceptor: &NodeFacts, ballot: Ballot) -> Option<Obstacle> {
         return None;
     }
     let sentence = UiText::plain("why-not.higher-promise").with("node", acceptor.id);
-    Some(Obstacle::Says(sentence.with("promised", promised).with("ballot", ballot)))
+    Some(Obstacle::Text(sentence.with("promised", promised).with("ballot", ballot)))
 }
 
 /// The nodes that have accepted a value, for each ballot.
 pub(super) fn acceptances_by_ballot<V: PartialEq + Clone>(
-    ballots: &Ballots<V>,
+    ballots: &PaxosRecord<V>,
     value: &V,
 ) -> Vec<(Ballot, NodeSet)> {
     let mut acceptances = Vec::new();
-    ballots.accepted.each(|key, values| {
-        if let Some(ballot) = Ballot::of_key(key)
+    ballots.accepted.for_each(|key, values| {
+        if let Some(ballot) = Ballot::from_key(key)
             && let Some((_, voters)) = values.iter().find(|(accepted, _)| accepted == value)
         {
             acceptances.push((ballot, *voters));

@@ -3,12 +3,12 @@
 //! A step can violate them in two ways. A server may become leader without such an entry, or delete it while it leads.
 //! Or a server may commit an entry that the leader of a higher term lacks. Only these steps are checked.
 //!
-//! A [`Change`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`Witness`] holds the named values that the text of a violation quotes, so a check returns
+//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
+//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check returns
 //! `None` if its guarantee holds.
 
-use crate::model::{Change, Entry, NodeFacts, NodeSet, SafetyHistory, Witness};
-use crate::protocol::raft::explain::safety_history::{Terms, terms};
+use crate::model::{Entry, NodeChange, NodeFacts, NodeSet, SafetyHistory, ViolationValues};
+use crate::protocol::raft::explain::safety_history::{RaftRecord, raft_record};
 use crate::protocol::raft::{Raft, Role};
 
 /// The entries that a guarantee requires a leader to have.
@@ -21,13 +21,19 @@ enum Required {
 }
 
 /// Leader Completeness: an entry committed in a term is in the logs of the leaders of all higher terms.
-pub(super) fn have_committed_entries(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
-    check_affected_leaders(change, Required::Committed, terms(history))
+pub(super) fn have_committed_entries(
+    change: &NodeChange<'_>,
+    history: &SafetyHistory,
+) -> Option<ViolationValues> {
+    check_affected_leaders(change, Required::Committed, raft_record(history))
 }
 
 /// Durability: once a client has been told about an entry, every later leader has it. Other entries may be lost.
-pub(super) fn have_acknowledged_entries(change: &Change<'_>, history: &SafetyHistory) -> Option<Witness> {
-    let recorded = terms(history);
+pub(super) fn have_acknowledged_entries(
+    change: &NodeChange<'_>,
+    history: &SafetyHistory,
+) -> Option<ViolationValues> {
+    let recorded = raft_record(history);
     check_affected_leaders(change, Required::Acknowledged, recorded)
         .or_else(|| entry_lost_with_disks(change, recorded))
 }
@@ -40,10 +46,14 @@ fn is_new_leader(before: &Raft, after: &Raft) -> bool {
 
 /// Checks the server itself if it is a new leader or a leader that has deleted entries. Otherwise, if it has applied
 /// entries, checks all other leaders.
-fn check_affected_leaders(change: &Change<'_>, required: Required, recorded: &Terms) -> Option<Witness> {
-    let (before, after) = change.of::<Raft>();
-    let deletes_as_leader =
-        after.role == Role::Leader && before.disk.log.common(&after.disk.log) < before.last_index();
+fn check_affected_leaders(
+    change: &NodeChange<'_>,
+    required: Required,
+    recorded: &RaftRecord,
+) -> Option<ViolationValues> {
+    let (before, after) = change.states_as::<Raft>();
+    let deletes_as_leader = after.role == Role::Leader
+        && before.disk.log.common_prefix_len(&after.disk.log) < before.last_index();
     if is_new_leader(before, after) || deletes_as_leader {
         return check_leader(change.after, required, 0, recorded);
     }
@@ -51,8 +61,8 @@ fn check_affected_leaders(change: &Change<'_>, required: Required, recorded: &Te
     if after.applied == before.applied {
         return None;
     }
-    let already_applied = before.applied.common(&after.applied);
-    let mut other_leaders = change.others_up().filter(|other| other.of::<Raft>().role == Role::Leader);
+    let already_applied = before.applied.common_prefix_len(&after.applied);
+    let mut other_leaders = change.others_up().filter(|other| other.state_as::<Raft>().role == Role::Leader);
     other_leaders.find_map(|leader| check_leader(&leader, required, already_applied, recorded))
 }
 
@@ -61,38 +71,38 @@ fn check_leader(
     node: &NodeFacts,
     required: Required,
     skip_through: u64,
-    recorded: &Terms,
-) -> Option<Witness> {
-    let leader = node.of::<Raft>();
+    recorded: &RaftRecord,
+) -> Option<ViolationValues> {
+    let leader = node.state_as::<Raft>();
     match required {
         Required::Committed => missing_committed_entry(leader, recorded),
         Required::Acknowledged => {
             let (index, entry) =
                 recorded.lost_from_earlier_term(&leader.disk.log, leader.term(), skip_through)?;
-            Some(missing_entry_witness(leader, index, entry))
+            Some(missing_entry_values(leader, index, entry))
         }
     }
 }
 
 /// An entry that a leader lacks, although it was committed in a lower term.
-fn missing_committed_entry(leader: &Raft, recorded: &Terms) -> Option<Witness> {
+fn missing_committed_entry(leader: &Raft, recorded: &RaftRecord) -> Option<ViolationValues> {
     // An entry is never committed in a lower term than the one before it, so the first missing entry decides.
-    let first_missing = recorded.committed.common(&leader.disk.log) + 1;
-    let entry = recorded.committed.entry(first_missing)?;
+    let first_missing = recorded.longest_applied.common_prefix_len(&leader.disk.log) + 1;
+    let entry = recorded.longest_applied.entry(first_missing)?;
     let commit_term = *recorded.commit_terms.get(first_missing)?;
     if commit_term >= leader.term() {
         return None;
     }
 
-    let mut witness = missing_entry_witness(leader, first_missing, entry);
+    let mut witness = missing_entry_values(leader, first_missing, entry);
     witness.push(("committed", commit_term.into()));
     Some(witness)
 }
 
 /// After disks are lost, terms can repeat. A new leader must then still have the entries acknowledged in its own term.
 /// It must also have those of later terms, unless a majority still has them and so will elect another leader.
-fn entry_lost_with_disks(change: &Change<'_>, recorded: &Terms) -> Option<Witness> {
-    let (before, after) = change.of::<Raft>();
+fn entry_lost_with_disks(change: &NodeChange<'_>, recorded: &RaftRecord) -> Option<ViolationValues> {
+    let (before, after) = change.states_as::<Raft>();
     if !is_new_leader(before, after) {
         return None;
     }
@@ -103,11 +113,11 @@ fn entry_lost_with_disks(change: &Change<'_>, recorded: &Terms) -> Option<Witnes
         recorded.lost_from_same_or_later_term(&after.disk.log, after.term(), |index, entry| {
             is_on_majority(nodes.get_or_insert_with(|| all_nodes(change)), index, entry)
         })?;
-    Some(missing_entry_witness(after, index, entry))
+    Some(missing_entry_values(after, index, entry))
 }
 
 /// All nodes after a step, including the one that took it.
-fn all_nodes(change: &Change<'_>) -> Vec<NodeFacts> {
+fn all_nodes(change: &NodeChange<'_>) -> Vec<NodeFacts> {
     let mut nodes = (change.others)();
     nodes.push(change.after.clone());
     nodes
@@ -115,12 +125,12 @@ fn all_nodes(change: &Change<'_>) -> Vec<NodeFacts> {
 
 /// Whether the nodes that have an entry are a majority in the configuration of any node.
 fn is_on_majority(nodes: &[NodeFacts], index: u64, entry: &Entry) -> bool {
-    let holders = nodes.iter().filter(|node| node.of::<Raft>().disk.log.entry(index) == Some(entry));
+    let holders = nodes.iter().filter(|node| node.state_as::<Raft>().disk.log.entry(index) == Some(entry));
     let holders: NodeSet = holders.map(|node| node.id).collect();
-    nodes.iter().any(|node| node.of::<Raft>().extensions.members.is_quorum(holders))
+    nodes.iter().any(|node| node.state_as::<Raft>().extensions.members.is_quorum(holders))
 }
 
-fn missing_entry_witness(leader: &Raft, index: u64, entry: &Entry) -> Witness {
+fn missing_entry_values(leader: &Raft, index: u64, entry: &Entry) -> ViolationValues {
     vec![
         ("node", leader.id.into()),
         ("term", leader.term().into()),

@@ -4,15 +4,15 @@ use crate::model::Activity;
 use crate::model::overview::{Candidacy, NodeRow, StateCell};
 use crate::model::{Facts, NodeFacts, UiText};
 use crate::protocol::raft::explain::status::voters;
-use crate::protocol::raft::{Raft, Role, SIZE};
+use crate::protocol::raft::{INITIAL_MEMBERS, Raft, Role};
 
 pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
-    let raft = node.of::<Raft>();
+    let raft = node.state_as::<Raft>();
     let mut row = NodeRow::new(node, None);
-    row.mark_if_stale(node, facts, "map.stale-leader");
+    row.mark_if_superseded(node, facts, "map.stale-leader");
     row.voter_sets = raft.extensions.members.voter_sets().collect();
 
-    let term_key = if row.stale_role.is_some() { "map.stale-term" } else { "map.term" };
+    let term_key = if row.superseded_role.is_some() { "map.stale-term" } else { "map.term" };
     let term = UiText::plain(term_key).with("term", node.epoch);
     let vote = match raft.disk.voted_for {
         Some(candidate) => UiText::plain("map.voted").with("node", candidate),
@@ -29,26 +29,26 @@ pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
             lines.push(StateCell::of_text(standing));
         }
     }
-    row.with_body(lines.into_iter().map(|line| line.hue(node.epoch)).collect())
+    row.with_card_lines(lines.into_iter().map(|line| line.with_hue(node.epoch)).collect())
 }
 
 /// What a server is, if it does not vote in the configuration of its leader or else of the most up-to-date log. A removed
 /// server may never hear of its removal.
 fn standing_outside(node: &NodeFacts, facts: &Facts) -> Option<UiText> {
-    let first_members = facts.config.number(&SIZE)?;
-    let servers = facts.nodes.iter().map(NodeFacts::of::<Raft>);
+    let first_members = facts.config.option_number(&INITIAL_MEMBERS)?;
+    let servers = facts.nodes.iter().map(NodeFacts::state_as::<Raft>);
     let most_up_to_date = servers.max_by_key(|raft| (raft.disk.log.last_term(), raft.last_index()))?;
     // After a forced change of the members, two clusters may each have a leader.
     let own_leader = facts.nodes.iter().find(|other| {
-        other.id != node.id && other.epoch == node.epoch && other.activity() == Activity::Leads
+        other.id != node.id && other.epoch == node.epoch && other.activity() == Activity::Leading
     });
-    let authority = own_leader.or(facts.newest_leader()).map_or(most_up_to_date, NodeFacts::of::<Raft>);
+    let authority = own_leader.or(facts.newest_leader()).map_or(most_up_to_date, NodeFacts::state_as::<Raft>);
     if voters(authority).all().contains(node.id) {
         return None;
     }
 
     let was_member =
-        u64::from(node.id.number()) <= first_members || voters(node.of()).all().contains(node.id);
+        u64::from(node.id.number()) <= first_members || voters(node.state_as()).all().contains(node.id);
     let key = if authority.extensions.members.learners.contains(node.id) {
         "map.learner"
     } else if was_member {

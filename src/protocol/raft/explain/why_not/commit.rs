@@ -9,10 +9,10 @@
 //! - `Says` gives a sentence.
 //! - `Voters` says where each node stands that a round is waiting for.
 //! - `IfCorrect` gives a sentence that holds only if no node has broken a rule or lost its disk.
-//! - `At` gives a sentence with the step of an [`Earlier`] event as its evidence.
-//! - `If` gives a sentence about an [`Earlier`] event, but only if there was one.
-//! - `Names` gives a sentence that mentions the step of an [`Earlier`] event.
-//! - `Shows` adds an [`Earlier`] event as evidence, without a sentence.
+//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
+//! - `If` gives a sentence about an [`EarlierEvent`] event, but only if there was one.
+//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
+//! - `Shows` adds an [`EarlierEvent`] event as evidence, without a sentence.
 //! - `Stopped` applies if a node is down or paused.
 //! - `Apart` applies if two nodes cannot reach each other.
 //! - `LostDisk` applies if a node's disk was wiped or restored.
@@ -24,13 +24,14 @@
 //! - `First` uses the first of its alternatives that yields a sentence.
 
 use super::{COMMITTED, LENGTH_BUGS, in_term, leader_in_term, running, server, servers, with_count};
-use crate::model::why_not::refused;
+use crate::model::why_not::why_not_granted;
 use crate::model::{
-    AnyEnvelope, Datum, Earlier, Facts, NodeFacts, NodeId, NodeSet, Obstacle, Rule, SafetyHistory, UiText,
+    AnyEnvelope, Datum, EarlierEvent, Facts, NodeFacts, NodeId, NodeSet, Obstacle, Rule, SafetyHistory,
+    UiText,
 };
 use crate::protocol::raft::explain::fields::{COMMIT, LEADER, LOG, ROLE};
 use crate::protocol::raft::explain::grants::{
-    APPENDS, is_snapshot_with, messages_with_entry, reaches, ungranted_pairs,
+    APPENDS, is_at_least, is_snapshot_with, messages_with_entry, ungranted_pairs,
 };
 use crate::protocol::raft::explain::safety_history::committed_log;
 use crate::protocol::raft::explain::{rules, status};
@@ -50,12 +51,12 @@ fn about_entry(key: &'static str, node: NodeId, index: u64) -> UiText {
 
 /// An obstacle that names a follower's entry and its leader.
 fn follower_obstacle(key: &'static str, follower: NodeId, index: u64, leader: NodeId) -> Obstacle {
-    Obstacle::Says(about_entry(key, follower, index).with("leader", leader))
+    Obstacle::Text(about_entry(key, follower, index).with("leader", leader))
 }
 
 /// Whether a server has every entry of another.
 fn has_log_of(raft: &Raft, other: &Raft) -> bool {
-    raft.disk.log.common(&other.disk.log) >= other.last_index()
+    raft.disk.log.common_prefix_len(&other.disk.log) >= other.last_index()
 }
 
 /// Each pair of a voter that lacks some of a leader's log, and that leader.
@@ -74,17 +75,17 @@ pub(super) fn why_not_append(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
     let [Datum::Node(node), Datum::Node(from)] = *arguments else { return Vec::new() };
     let (Some(raft), Some(sender)) = (server(facts, node), server(facts, from)) else { return Vec::new() };
     if node == from {
-        return vec![Obstacle::Says(UiText::plain("why-not.itself-append").with("node", node))];
+        return vec![Obstacle::Text(UiText::plain("why-not.itself-append").with("node", node))];
     }
     if has_log_of(raft, sender) {
-        return vec![Obstacle::Says(UiText::plain("why-not.has-log").with("node", node).with("from", from))];
+        return vec![Obstacle::Text(UiText::plain("why-not.has-log").with("node", node).with("from", from))];
     }
 
     let mut obstacles = vec![Obstacle::LostDisk(node)];
     if sender.role == Role::Leader {
         obstacles.extend(replication_obstacles(sender, node, sender.last_index()));
     } else {
-        obstacles.extend(refused(&APPENDS.grant, arguments));
+        obstacles.extend(why_not_granted(&APPENDS.grant, arguments));
     }
     obstacles
 }
@@ -94,7 +95,7 @@ fn outside_configuration(node: NodeId, leader: &Raft) -> Option<Obstacle> {
     if leader.peers().any(|peer| peer == node) {
         return None;
     }
-    Some(Obstacle::Says(UiText::plain("why-not.outside").with("node", node).with("leader", leader.id)))
+    Some(Obstacle::Text(UiText::plain("why-not.outside").with("node", node).with("leader", leader.id)))
 }
 
 /// What became of the messages that would bring a follower's log up to an index.
@@ -103,11 +104,15 @@ fn replication_obstacles(leader: &Raft, follower: NodeId, index: u64) -> Vec<Obs
         return vec![obstacle];
     }
 
-    let requests =
-        Obstacle::Requests(&APPENDS.grant, follower, leader.id, messages_with_entry(leader, follower, index));
-    let mut obstacles = vec![Obstacle::First(vec![
+    let requests = Obstacle::MatchingRequestsFate(
+        &APPENDS.grant,
+        follower,
+        leader.id,
+        messages_with_entry(leader, follower, index),
+    );
+    let mut obstacles = vec![Obstacle::FirstOf(vec![
         vec![requests],
-        vec![Obstacle::Apart(leader.id, follower)],
+        vec![Obstacle::Disconnected(leader.id, follower)],
         vec![follower_obstacle("why-not.entry-unsent", follower, index, leader.id)],
     ])];
 
@@ -120,7 +125,8 @@ fn replication_obstacles(leader: &Raft, follower: NodeId, index: u64) -> Vec<Obs
 /// The servers and indexes to ask about: a leader's next uncommitted entries, and the leaders' highest commit index for
 /// each follower that has a lower one.
 pub(super) fn uncommitted_entries(facts: &Facts) -> Vec<Vec<Datum>> {
-    let leaders_commit = facts.leaders().map(|leader| leader.of::<Raft>().commit_index).max().unwrap_or(0);
+    let leaders_commit =
+        facts.leaders().map(|leader| leader.state_as::<Raft>().commit_index).max().unwrap_or(0);
 
     let mut open = Vec::new();
     for raft in running(facts) {
@@ -137,7 +143,7 @@ pub(super) fn uncommitted_entries(facts: &Facts) -> Vec<Vec<Datum>> {
 /// A server applies an entry as soon as it commits it, so the answer is the same.
 pub(super) fn why_not_apply(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let mut obstacles = why_not_commit(facts, arguments);
-    obstacles.push(Obstacle::Says(UiText::plain("why-not.applies-committed")));
+    obstacles.push(Obstacle::Text(UiText::plain("why-not.applies-committed")));
     obstacles
 }
 
@@ -161,7 +167,7 @@ pub(super) fn why_not_commit(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
 
     // 2. What the server is waiting for.
     let mut waiting_for = if facts.down().contains(node) {
-        vec![Obstacle::Says(about_entry("why-not.commit-down", node, index))]
+        vec![Obstacle::Text(about_entry("why-not.commit-down", node, index))]
     } else if raft.last_index() < index {
         why_entry_is_missing(raft, index, facts)
     } else if leads_in_vain {
@@ -169,7 +175,7 @@ pub(super) fn why_not_commit(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
     } else {
         obstacles_of_role(raft, index, facts)
     };
-    waiting_for.push(Obstacle::Stopped(node));
+    waiting_for.push(Obstacle::DownOrPaused(node));
 
     // 3. What happens if the cluster runs on.
     let is_in_any_log = servers(facts).any(|other| other.last_index() >= index);
@@ -188,11 +194,11 @@ pub(super) fn why_not_commit(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
 
 /// Says when a server's entry was committed, if it was although the server does not know it.
 fn committed_elsewhere(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
-    if committed_log(facts.safety()).common(&raft.disk.log) < index {
+    if committed_log(facts.safety()).common_prefix_len(&raft.disk.log) < index {
         return None;
     }
-    let commit = Earlier::since(move |history| committed_log(history).last_index() >= index);
-    Some(Obstacle::Names(about_entry("why-not.commit-known", raft.id, index), commit))
+    let commit = EarlierEvent::first_satisfying(move |history| committed_log(history).last_index() >= index);
+    Some(Obstacle::TextNamingStep(about_entry("why-not.commit-known", raft.id, index), commit))
 }
 
 /// Why a running server that has an entry has not committed it.
@@ -203,24 +209,25 @@ fn obstacles_of_role(raft: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
         (Role::Follower, Some(leader)) => why_follower_waits(raft, index, leader, facts),
         (Role::Follower, None) => {
             let sentence = about_entry("why-not.commit-alone", node, index);
-            vec![Obstacle::At(sentence, Earlier::Wrote(node, LEADER.whole()))]
+            vec![Obstacle::TextAtEvent(sentence, EarlierEvent::LastWrite(node, LEADER.whole()))]
         }
         (Role::Candidate, _) => {
             let sentence = about_entry("why-not.commit-candidate", node, index);
-            vec![Obstacle::At(sentence, Earlier::Wrote(node, ROLE.whole()))]
+            vec![Obstacle::TextAtEvent(sentence, EarlierEvent::LastWrite(node, ROLE.whole()))]
         }
     }
 }
 
 /// Says when a server committed an index, and which entry it has there.
 fn already_committed(raft: &Raft, index: u64) -> Vec<Obstacle> {
-    let reached = Earlier::Reached(raft.id, COMMIT.whole(), index);
-    let mut obstacles = vec![Obstacle::At(about_entry("why.commit-reached", raft.id, index), reached)];
+    let reached = EarlierEvent::RaisedTo(raft.id, COMMIT.whole(), index);
+    let mut obstacles =
+        vec![Obstacle::TextAtEvent(about_entry("why.commit-reached", raft.id, index), reached)];
 
     // The committed entry may have replaced the one that the user has in mind.
     if let Some(entry) = raft.disk.log.entry(index) {
         let sentence = about_entry("why.entry-held", raft.id, index).with("value", entry.to_string());
-        obstacles.push(Obstacle::Says(sentence));
+        obstacles.push(Obstacle::Text(sentence));
     }
     obstacles
 }
@@ -228,7 +235,7 @@ fn already_committed(raft: &Raft, index: u64) -> Vec<Obstacle> {
 /// The committed entry that conflicts with a server's log at or before an index, if the server has that index.
 fn committed_rival(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
     let committed = committed_log(facts.safety());
-    let conflict = committed.common(&raft.disk.log) + 1;
+    let conflict = committed.common_prefix_len(&raft.disk.log) + 1;
     if conflict > index || raft.last_index() < index {
         return None;
     }
@@ -237,9 +244,9 @@ fn committed_rival(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
     let rival = committed.entry(conflict)?.to_string();
     let sentence =
         |key| about_entry(key, raft.id, index).with("conflict", conflict).with("entry", rival.clone());
-    Some(Obstacle::First(vec![
-        vec![Obstacle::IfCorrect(sentence("why-not.doomed"))],
-        vec![Obstacle::Says(sentence("why-not.rival-committed"))],
+    Some(Obstacle::FirstOf(vec![
+        vec![Obstacle::TextIfAssumptionsHold(sentence("why-not.doomed"))],
+        vec![Obstacle::Text(sentence("why-not.rival-committed"))],
     ]))
 }
 
@@ -252,7 +259,7 @@ fn stale_leadership(raft: &Raft, facts: &Facts) -> Option<Obstacle> {
     let ahead = facts.superseded_by(facts.node(raft.id)?)?;
     let is_cut_off = ahead.iter().all(|other| facts.is_cut(other, raft.id));
     let key = if is_cut_off { "why-not.stale-leader-cut" } else { "why-not.stale-leader" };
-    Some(Obstacle::Says(in_term(key, raft).with("names", ahead)))
+    Some(Obstacle::Text(in_term(key, raft).with("names", ahead)))
 }
 
 /// Runs a copy of the cluster to see whether a server commits an index, or deletes the entry that it has there.
@@ -263,7 +270,7 @@ fn trial(raft: &Raft, index: u64, facts: &Facts) -> Obstacle {
     let old_digest = raft.disk.log.digest_at(index);
 
     let goal = move |after: &NodeFacts, _: &SafetyHistory| {
-        let has_committed = after.id == node && after.of::<Raft>().commit_index >= index;
+        let has_committed = after.id == node && after.state_as::<Raft>().commit_index >= index;
         // A leader that moves on to a later term abandons its clients.
         let has_left_client = has_client && after.epoch > old_term;
         let key = if has_left_client { "why-not.then-commits-deposed" } else { "why-not.then-commits" };
@@ -272,19 +279,19 @@ fn trial(raft: &Raft, index: u64, facts: &Facts) -> Obstacle {
     let loss = move |after: &NodeFacts, _: &SafetyHistory| {
         let has_deleted = after.id == node
             && old_digest.is_some()
-            && after.of::<Raft>().disk.log.digest_at(index) != old_digest;
+            && after.state_as::<Raft>().disk.log.digest_at(index) != old_digest;
         if has_deleted { Some(about_entry("why-not.then-deletes", node, index)) } else { None }
     };
-    Obstacle::Race { contact: node, goal: Box::new(goal), loss: Box::new(loss) }
+    Obstacle::LosableTrialRun { contact: node, goal: Box::new(goal), loss: Box::new(loss) }
 }
 
 /// Says when the entry was deleted, if it was, and why the newest leader that has it has not sent it.
 fn why_entry_is_missing(raft: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
     let mut obstacles = vec![
-        Obstacle::Says(about_entry("why-not.no-entry", raft.id, index).with("last", raft.last_index())),
-        Obstacle::If(
+        Obstacle::Text(about_entry("why-not.no-entry", raft.id, index).with("last", raft.last_index())),
+        Obstacle::TextIfEvent(
             about_entry("why-not.entry-gone", raft.id, index),
-            Earlier::Wrote(raft.id, LOG.index(index)),
+            EarlierEvent::LastWrite(raft.id, LOG.index(index)),
         ),
     ];
 
@@ -298,9 +305,12 @@ fn why_entry_is_missing(raft: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle>
 /// Why a leader has not committed an entry that it has: the entry is from an earlier term, or acknowledgments are missing.
 fn why_leader_waits(leader: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
     // If a bug commits by log lengths, the answer can only point to the leader's last decision.
-    let last_decision = Earlier::Followed(leader.id, &COMMIT_RULES, ROLE.whole());
-    if LENGTH_BUGS.iter().any(|bug| facts.broken.contains(bug)) {
-        return vec![Obstacle::At(about_entry("why-not.commit-counted", leader.id, index), last_decision)];
+    let last_decision = EarlierEvent::FollowedRule(leader.id, &COMMIT_RULES, ROLE.whole());
+    if LENGTH_BUGS.iter().any(|bug| facts.injected_bugs.contains(bug)) {
+        return vec![Obstacle::TextAtEvent(
+            about_entry("why-not.commit-counted", leader.id, index),
+            last_decision,
+        )];
     }
 
     // A majority does not commit an entry of an earlier term (§5.4.2).
@@ -310,24 +320,32 @@ fn why_leader_waits(leader: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
     if entry_term != Some(leader.term()) && members.is_quorum(holders) && are_commit_rules_intact(facts) {
         let sentence =
             in_term("why-not.older-term", leader).with("index", index).with("entry_term", entry_term);
-        let election = Earlier::Wrote(leader.id, ROLE.whole());
-        return vec![Obstacle::Says(sentence), Obstacle::Shows(last_decision), Obstacle::Shows(election)];
+        let election = EarlierEvent::LastWrite(leader.id, ROLE.whole());
+        return vec![
+            Obstacle::Text(sentence),
+            Obstacle::EventOnly(last_decision),
+            Obstacle::EventOnly(election),
+        ];
     }
 
     let tally = status::copies(leader, index, facts);
     let confirmed = tally.counted;
     if members.is_quorum(confirmed) {
         let sentence = about_entry("why-not.commit-pending", leader.id, index).with("holders", confirmed);
-        return vec![Obstacle::Says(sentence), Obstacle::Shows(last_decision)];
+        return vec![Obstacle::Text(sentence), Obstacle::EventOnly(last_decision)];
     }
 
     let shortfall = about_entry("why-not.no-majority", leader.id, index).with("holders", confirmed);
     let mut sentences = vec![with_count(shortfall, "why-not.no-majority-joint", leader, confirmed)];
-    sentences.extend(rules::COMMIT_BY_MAJORITY.caveat(facts));
+    sentences.extend(rules::COMMIT_BY_MAJORITY.bug_caveat(facts));
     for holder in holders.without(confirmed).iter() {
         sentences.push(about_entry("why-not.unheard", leader.id, index).with("other", holder));
     }
-    sentences.into_iter().map(Obstacle::Says).chain([Obstacle::Voters(tally.missing())]).collect()
+    sentences
+        .into_iter()
+        .map(Obstacle::Text)
+        .chain([Obstacle::AwaitedVoters(tally.uncounted_voters())])
+        .collect()
 }
 
 /// Whether no injected bug changes what a leader commits.
@@ -348,29 +366,30 @@ fn why_follower_waits(raft: &Raft, index: u64, leader: NodeId, facts: &Facts) ->
     let node = raft.id;
     let Some(leader_state) = leader_in_term(facts, leader, raft.term()) else {
         let sentence = in_term("why-not.commit-no-leader", raft).with("leader", leader);
-        return vec![Obstacle::Says(sentence), Obstacle::Stopped(leader)];
+        return vec![Obstacle::Text(sentence), Obstacle::DownOrPaused(leader)];
     };
     if let Some(obstacle) = outside_configuration(node, leader_state) {
         return vec![obstacle];
     }
     if leader_state.commit_index < index {
-        let leaders_reasons = Obstacle::Because(&COMMITTED, vec![leader.into(), index.into()]);
+        let leaders_reasons = Obstacle::OtherQuestion(&COMMITTED, vec![leader.into(), index.into()]);
         return vec![follower_obstacle("why-not.commit-leader", node, index, leader), leaders_reasons];
     }
 
     // A message must carry a commit index that is high enough, and also prove that the logs match that far.
     let announces_commit = move |message: &dyn AnyEnvelope| {
         let is_from_leader = message.from() == leader && message.to() == node;
-        is_from_leader && (reaches(message.field("leader_commit"), index) || is_snapshot_with(message, index))
+        is_from_leader
+            && (is_at_least(message.field("leader_commit"), index) || is_snapshot_with(message, index))
     };
     let allows_commit =
         move |message: &dyn AnyEnvelope| announces_commit(message) && verified_index(message) >= index;
-    vec![Obstacle::First(vec![
-        vec![Obstacle::Asked(&APPENDS.grant, Box::new(allows_commit))],
-        vec![Obstacle::Sent(Box::new(announces_commit), why_commit_is_capped)],
+    vec![Obstacle::FirstOf(vec![
+        vec![Obstacle::MessageFateAndResponse(&APPENDS.grant, Box::new(allows_commit))],
+        vec![Obstacle::FromSentMessage(Box::new(announces_commit), why_commit_is_capped)],
         vec![
             follower_obstacle("why-not.commit-not-sent", node, index, leader),
-            Obstacle::Apart(leader, node),
+            Obstacle::Disconnected(leader, node),
         ],
     ])]
 }
@@ -388,5 +407,5 @@ fn why_commit_is_capped(_: &Facts, message: &dyn AnyEnvelope) -> Vec<Obstacle> {
     let sentence = about_entry("why-not.commit-capped", message.to(), verified_index(message))
         .with("leader", message.from())
         .with("commit", message.field("leader_commit"));
-    vec![Obstacle::Says(sentence)]
+    vec![Obstacle::Text(sentence)]
 }

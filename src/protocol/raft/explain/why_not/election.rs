@@ -8,9 +8,9 @@
 //!
 //! - `Says` gives a sentence.
 //! - `Voters` says where each node stands that a round is waiting for.
-//! - `At` gives a sentence with the step of an [`Earlier`] event as its evidence.
-//! - `Names` gives a sentence that mentions the step of an [`Earlier`] event.
-//! - `Shows` adds an [`Earlier`] event as evidence, without a sentence.
+//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
+//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
+//! - `Shows` adds an [`EarlierEvent`] event as evidence, without a sentence.
 //! - `Stopped` applies if a node is down or paused.
 //! - `Apart` applies if two nodes cannot reach each other.
 //! - `Refused` says what became of a node's newest request.
@@ -22,7 +22,7 @@
 
 use super::{in_term, is_responsive, leader_in_term, running, server, servers, with_count};
 use crate::model::why_not::{ElectionResult, TrialElection, TrialStart};
-use crate::model::{Activity, Datum, Earlier, Facts, NodeId, NodeSet, Obstacle, UiText};
+use crate::model::{Activity, Datum, EarlierEvent, Facts, NodeId, NodeSet, Obstacle, UiText};
 use crate::protocol::raft::explain::fields::{LEADER, ROLE, VOTE};
 use crate::protocol::raft::explain::grants::{VOTES, ungranted_pairs};
 use crate::protocol::raft::explain::{rules, status};
@@ -30,7 +30,7 @@ use crate::protocol::raft::{Raft, Role};
 
 /// Each pair of a voter and a candidate or leader that does not have its vote.
 pub(super) fn missing_votes(facts: &Facts) -> Vec<Vec<Datum>> {
-    let mut open = VOTES.open_pairs(facts);
+    let mut open = VOTES.ungranted_pairs(facts);
     for leader in running(facts).filter(|raft| raft.role == Role::Leader) {
         open.extend(ungranted_pairs(leader, |voter| has_voted_for(voter, leader.id, facts)));
     }
@@ -45,18 +45,21 @@ fn has_voted_for(voter: NodeId, candidate: NodeId, facts: &Facts) -> bool {
 pub(super) fn why_not_vote(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(voter), Datum::Node(candidate)] = *arguments else { return Vec::new() };
     if voter != candidate {
-        return vec![Obstacle::Refused(&VOTES.grant, voter, candidate)];
+        return vec![Obstacle::NewestRequestFate(&VOTES.grant, voter, candidate)];
     }
 
     // A server votes for itself without a request.
     let key = if has_voted_for(voter, voter, facts) { "why-not.voted-itself" } else { "why-not.itself-vote" };
-    vec![Obstacle::At(UiText::plain(key).with("node", voter), Earlier::Wrote(voter, VOTE.whole()))]
+    vec![Obstacle::TextAtEvent(
+        UiText::plain(key).with("node", voter),
+        EarlierEvent::LastWrite(voter, VOTE.whole()),
+    )]
 }
 
 /// The servers to ask about: the candidates, or all running servers if there is neither a leader nor a candidate.
 pub(super) fn aspiring_leaders(facts: &Facts) -> Vec<Vec<Datum>> {
     let has_only_followers =
-        facts.nodes.iter().all(|node| matches!(node.status.doing, Activity::Rests | Activity::Down));
+        facts.nodes.iter().all(|node| matches!(node.status.activity, Activity::Following | Activity::Down));
     let open = running(facts).filter(|raft| has_only_followers || raft.role == Role::Candidate);
     open.map(|raft| vec![raft.id.into()]).collect()
 }
@@ -66,40 +69,42 @@ pub(super) fn why_not_lead(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> 
     let [Datum::Node(node)] = *arguments else { return Vec::new() };
     let Some(raft) = server(facts, node) else { return Vec::new() };
     if !is_responsive(node, facts) {
-        return vec![Obstacle::Stopped(node)];
+        return vec![Obstacle::DownOrPaused(node)];
     }
     if raft.role == Role::Leader {
-        return vec![Obstacle::At(in_term("why-not.did-lead", raft), last_role_change(node))];
+        return vec![Obstacle::TextAtEvent(in_term("why-not.did-lead", raft), last_role_change(node))];
     }
     if let Some(sentence) = why_not_candidate(raft, facts) {
-        return [sentence].into_iter().chain(counted_by_others(raft, facts)).map(Obstacle::Says).collect();
+        return [sentence].into_iter().chain(counted_by_others(raft, facts)).map(Obstacle::Text).collect();
     }
 
     // A learner may still campaign while the change that made it one is not committed.
     let mut obstacles = Vec::new();
     if raft.extensions.members.learners.contains(node) && raft.can_campaign() {
-        obstacles.push(Obstacle::Says(UiText::plain("why-not.learner-pending").with("node", node)));
+        obstacles.push(Obstacle::Text(UiText::plain("why-not.learner-pending").with("node", node)));
     }
 
-    let Some(tally) = status::election(raft, facts) else {
+    let Some(tally) = status::election_tally(raft, facts) else {
         obstacles.extend(why_follower_waits(raft, facts));
         return obstacles;
     };
 
     // The fate of a candidate's messages does not matter if it would lose anyway.
-    let missing =
-        Obstacle::First(vec![vec![lasting_refusals(node)], vec![Obstacle::Voters(tally.missing())]]);
+    let missing = Obstacle::FirstOf(vec![
+        vec![lasting_refusals(node)],
+        vec![Obstacle::AwaitedVoters(tally.uncounted_voters())],
+    ]);
     if raft.is_prevoting() {
         let count =
             vote_count(["why-not.prevotes-missing", "why-not.prevotes-missing-joint"], raft, tally.counted);
-        obstacles.extend([Obstacle::Says(count), missing]);
+        obstacles.extend([Obstacle::Text(count), missing]);
     } else {
         let count = vote_count(["why-not.votes-missing", "why-not.votes-missing-joint"], raft, tally.counted);
-        obstacles.push(Obstacle::Names(count, last_role_change(node)));
+        obstacles.push(Obstacle::TextNamingStep(count, last_role_change(node)));
         for rule in [&rules::VOTES_MISSING, &rules::MAJORITY_OF_VOTES] {
-            obstacles.extend(rule.caveat(facts).map(Obstacle::Says));
+            obstacles.extend(rule.bug_caveat(facts).map(Obstacle::Text));
         }
-        obstacles.extend([missing, Obstacle::Shows(last_role_change(node))]);
+        obstacles.extend([missing, Obstacle::EventOnly(last_role_change(node))]);
     }
     obstacles
 }
@@ -115,42 +120,42 @@ fn counted_by_others(raft: &Raft, facts: &Facts) -> Option<UiText> {
 }
 
 /// The event that gave a server its current role.
-fn last_role_change(node: NodeId) -> Earlier {
-    Earlier::Wrote(node, ROLE.whole())
+fn last_role_change(node: NodeId) -> EarlierEvent {
+    EarlierEvent::LastWrite(node, ROLE.whole())
 }
 
 /// Whether a server would win with its log, if all were up and it timed out first (§5.4.1).
 pub(super) fn why_not_win(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Node(node)] = *arguments else { return Vec::new() };
     match server(facts, node).and_then(|raft| why_not_candidate(raft, facts)) {
-        Some(sentence) => vec![Obstacle::Says(sentence)],
-        None => vec![Obstacle::Election(node, TrialStart::Recovered, describe_trial)],
+        Some(sentence) => vec![Obstacle::Text(sentence)],
+        None => vec![Obstacle::TrialElection(node, TrialStart::Recovered, describe_trial)],
     }
 }
 
 /// Says who refuses a node, if it loses the trial, and then how many votes it gets.
 fn describe_trial(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     let Some(raft) = server(facts, trial.node) else { return Vec::new() };
-    let keys = if trial.last.won.is_some() {
+    let keys = if trial.last.won_term.is_some() {
         ["why-not.can-win", "why-not.can-win-joint"]
     } else {
         ["why-not.cannot-win", "why-not.cannot-win-joint"]
     };
 
     let mut obstacles = describe_denials(facts, trial);
-    obstacles.push(Obstacle::Says(vote_count(keys, raft, trial.last.votes)));
+    obstacles.push(Obstacle::Text(vote_count(keys, raft, trial.last.votes)));
     obstacles
 }
 
 /// Says why a server may not be a candidate: it is a witness, a learner or not a member.
 fn why_not_candidate(raft: &Raft, facts: &Facts) -> Option<UiText> {
     // With this bug, any node names a leader when its timer fires.
-    if raft.can_campaign() || facts.broken.contains(&&rules::RANDOM_LEADER) {
+    if raft.can_campaign() || facts.injected_bugs.contains(&&rules::RANDOM_LEADER) {
         return None;
     }
 
     let members = &raft.extensions.members;
-    let key = if raft.extensions.witness {
+    let key = if raft.extensions.is_witness {
         "why-not.witness"
     } else if members.learners.contains(raft.id) {
         "why-not.learner"
@@ -162,7 +167,7 @@ fn why_not_candidate(raft: &Raft, facts: &Facts) -> Option<UiText> {
 
 /// A sentence about the votes that count for a candidate.
 fn vote_count([key, joint_key]: [&'static str; 2], raft: &Raft, votes: NodeSet) -> UiText {
-    let votes = votes.among(raft.extensions.members.voters);
+    let votes = votes.intersection(raft.extensions.members.voters);
     with_count(in_term(key, raft).with("votes", votes), joint_key, raft, votes)
 }
 
@@ -170,34 +175,38 @@ fn vote_count([key, joint_key]: [&'static str; 2], raft: &Raft, votes: NodeSet) 
 fn why_follower_waits(raft: &Raft, facts: &Facts) -> Vec<Obstacle> {
     let node = raft.id;
     if let Some(leader) = raft.leader
-        && facts.arrives(leader, node)
+        && facts.can_deliver(leader, node)
         && leader_in_term(facts, leader, raft.term()).is_some()
     {
         let sentence = in_term("why-not.follows", raft).with("leader", leader);
-        return vec![Obstacle::At(sentence, Earlier::Wrote(node, LEADER.whole())), lasting_refusals(node)];
+        return vec![
+            Obstacle::TextAtEvent(sentence, EarlierEvent::LastWrite(node, LEADER.whole())),
+            lasting_refusals(node),
+        ];
     }
 
     // An outage or a vote in this term would hide the voters that refuse in any case.
-    let next = Obstacle::Election(node, TrialStart::Now, describe_next_election);
-    vec![Obstacle::First(vec![vec![lasting_refusals(node)], vec![next]])]
+    let next = Obstacle::TrialElection(node, TrialStart::Now, describe_next_election);
+    vec![Obstacle::FirstOf(vec![vec![lasting_refusals(node)], vec![next]])]
 }
 
 /// The voters that refuse a node even without an outage, a lease or a rival, if it loses because of them.
 fn lasting_refusals(node: NodeId) -> Obstacle {
-    Obstacle::Election(node, TrialStart::Recovered, describe_denials)
+    Obstacle::TrialElection(node, TrialStart::Recovered, describe_denials)
 }
 
 /// Names the voters that made a node lose a trial election, with their logs if those explain it, or else their reasons.
 fn describe_denials(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     let Some(candidate) = server(facts, trial.node) else { return Vec::new() };
-    let denied_by: NodeSet = candidate.voters().filter(|voter| has_denied(&trial.last, *voter)).collect();
-    if trial.last.won.is_some() || denied_by.is_empty() {
+    let denied_by: NodeSet =
+        candidate.other_voters().filter(|voter| has_denied(&trial.last, *voter)).collect();
+    if trial.last.won_term.is_some() || denied_by.is_empty() {
         return Vec::new();
     }
 
     let deniers: Vec<&Raft> = denied_by.iter().filter_map(|voter| server(facts, voter)).collect();
     let request = candidate.vote_request(candidate.term());
-    let is_log_behind = deniers.iter().all(|voter| voter.is_ahead_of(&request));
+    let is_log_behind = deniers.iter().all(|voter| voter.has_newer_log_than(&request));
 
     let key = if is_log_behind { "why-not.log-behind" } else { "why-not.would-refuse" };
     let mut sentences = vec![UiText::plain(key).with("node", candidate.id).with("names", denied_by)];
@@ -207,7 +216,7 @@ fn describe_denials(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle> {
     } else {
         sentences.extend(denied_by.iter().filter_map(|voter| denial_reason(&trial.last, voter)));
     }
-    sentences.into_iter().map(Obstacle::Says).collect()
+    sentences.into_iter().map(Obstacle::Text).collect()
 }
 
 fn describe_log_end(raft: &Raft) -> UiText {
@@ -231,22 +240,22 @@ fn describe_next_election(facts: &Facts, trial: &TrialElection) -> Vec<Obstacle>
     let node = trial.node;
     let Some(raft) = server(facts, node) else { return Vec::new() };
     let sentence = |key: &'static str| UiText::plain(key).with("node", node);
-    if let Some(term) = trial.first.won {
-        return vec![Obstacle::Says(sentence("why-not.waits").with("term", term))];
+    if let Some(term) = trial.first.won_term {
+        return vec![Obstacle::Text(sentence("why-not.waits").with("term", term))];
     }
 
-    let mut obstacles = vec![Obstacle::Says(sentence("why-not.votes-short"))];
-    for voter in raft.voters().filter_map(|voter| server(facts, voter)) {
-        obstacles.push(Obstacle::Apart(node, voter.id));
-        obstacles.extend(expected_reply(raft, voter, trial).into_iter().map(Obstacle::Says));
+    let mut obstacles = vec![Obstacle::Text(sentence("why-not.votes-short"))];
+    for voter in raft.other_voters().filter_map(|voter| server(facts, voter)) {
+        obstacles.push(Obstacle::Disconnected(node, voter.id));
+        obstacles.extend(expected_reply(raft, voter, trial).into_iter().map(Obstacle::Text));
     }
 
     // It may still win a second election, or one after the other servers have timed out.
-    if let Some(term) = trial.last.won {
-        obstacles.push(Obstacle::Says(sentence("why-not.wins-later").with("term", term)));
+    if let Some(term) = trial.last.won_term {
+        obstacles.push(Obstacle::Text(sentence("why-not.wins-later").with("term", term)));
     }
-    if trial.later.as_ref().is_some_and(|later| later.won.is_some()) {
-        obstacles.push(Obstacle::Says(sentence("why-not.wins-after-timeouts")));
+    if trial.after_other_timeouts.as_ref().is_some_and(|later| later.won_term.is_some()) {
+        obstacles.push(Obstacle::Text(sentence("why-not.wins-after-timeouts")));
     }
     obstacles
 }
@@ -256,7 +265,8 @@ fn expected_reply(candidate: &Raft, voter: &Raft, trial: &TrialElection) -> Vec<
     let sentence = |key: &'static str| UiText::plain(key).with("node", candidate.id).with("other", voter.id);
 
     // A denial that outlasts a higher term and the voter's own timeout matters more than one in the first election.
-    let denies_after_timeout = trial.later.as_ref().is_some_and(|later| has_denied(later, voter.id));
+    let denies_after_timeout =
+        trial.after_other_timeouts.as_ref().is_some_and(|later| has_denied(later, voter.id));
     let mut sentences = Vec::new();
     if denies_after_timeout && has_denied(&trial.last, voter.id) {
         sentences.push(sentence("why-not.would-deny-again"));

@@ -15,12 +15,12 @@ use crate::protocol::raft::extensions::configuration::{
     Configuration, parse_configuration, uses_joint_consensus,
 };
 use crate::protocol::raft::fields::{COMMIT, LEARNERS, MEMBERS, ROLE};
-use crate::protocol::raft::{Out, Raft, Role, SIZE, rules};
+use crate::protocol::raft::{INITIAL_MEMBERS, Out, Raft, Role, rules};
 
 impl Raft {
     /// Queues a command that changes the members, or rejects an invalid one. Returns false for any other command.
     pub(crate) fn queue_change(&mut self, command: &Command, number: u64, out: &mut Out) -> bool {
-        if out.world.config.number(&SIZE).is_none() || !is_change(command) {
+        if out.world.config.option_number(&INITIAL_MEMBERS).is_none() || !is_change(command) {
             return false;
         }
 
@@ -28,11 +28,11 @@ impl Raft {
         let is_valid =
             parse_configuration(command, &out.world).is_some_and(|requested| requested.joint.is_none());
         if !is_valid {
-            out.because(&rules::NO_LIST).looks_at(&ROLE).with("command", command);
+            out.because(&rules::NO_LIST).reading_new(&ROLE).with("command", command);
             return true;
         }
 
-        out.take(Ticket::default());
+        out.accept_request(Ticket::default());
         self.extensions.members.pending.push(ChangeRequest { command: command.clone(), number });
         if !self.may_change(&out.world) {
             self.explain_waiting_change(command, out);
@@ -44,9 +44,9 @@ impl Raft {
     fn explain_waiting_change(&self, command: &Command, out: &mut Out) {
         let has_passed_barrier = self.has_passed_barrier(&out.world);
 
-        let reason = out.because(&rules::CHANGE_WAITS).looks_at(&ROLE).with("command", command);
-        reason.with("index", self.extensions.members.index).with("term", self.term());
-        reason.has("commit", self.commit_index, &COMMIT);
+        let reason = out.because(&rules::CHANGE_WAITS).reading_new(&ROLE).with("command", command);
+        reason.with("index", self.extensions.members.entry_index).with("term", self.term());
+        reason.with_new_value("commit", self.commit_index, &COMMIT);
         if self.extensions.transfer.transferee.is_some() {
             reason.with_text("rule.raft.change-waits-transfer");
         } else if has_passed_barrier {
@@ -56,20 +56,20 @@ impl Raft {
 
     /// A leader changes nothing before it has committed an entry of its own term, unless an injected bug lets it.
     fn has_passed_barrier(&self, world: &World) -> bool {
-        self.has_committed_own_term() || world.breaks(&rules::RECONFIG_NO_BARRIER)
+        self.has_committed_own_term() || world.has_bug(&rules::RECONFIG_NO_BARRIER)
     }
 
     /// Whether this leader may begin a change now.
     fn may_change(&self, world: &World) -> bool {
         let members = &self.extensions.members;
-        let is_last_change_complete = self.commit_index >= members.index && members.joint.is_none();
+        let is_last_change_complete = self.commit_index >= members.entry_index && members.joint.is_none();
         let is_transferring = self.extensions.transfer.transferee.is_some();
         self.has_passed_barrier(world) && is_last_change_complete && !is_transferring
     }
 
     /// Whether a change is waiting for the first committed entry of the leader's term, so that a no-op is needed.
     pub(crate) fn change_needs_noop(&self, world: &World) -> bool {
-        let Members { voters, index, pending, .. } = &self.extensions.members;
+        let Members { voters, entry_index: index, pending, .. } = &self.extensions.members;
         if !pending.is_empty() && !self.has_passed_barrier(world) {
             return true;
         }
@@ -111,25 +111,26 @@ impl Raft {
         let new = parse_configuration(&request.command, &world).unwrap_or_default();
         let changed_voters = world
             .config
-            .all()
+            .node_ids()
             .filter(|node| old_voters.contains(*node) != new.voters.contains(*node))
             .count();
 
         // 1. Reject a change of several servers, unless joint consensus makes it safe. `direct-reconfig` makes it anyway.
-        let skips_joint = changed_voters > 1 && world.breaks(&rules::DIRECT_RECONFIG);
+        let skips_joint = changed_voters > 1 && world.has_bug(&rules::DIRECT_RECONFIG);
         let is_joint = changed_voters > 0 && uses_joint_consensus(&world) && !skips_joint;
         if changed_voters > 1 && !is_joint {
-            let reason = out.because(&rules::ONE_AT_A_TIME).looks_at(&ROLE).with("command", &request.command);
-            reason.had("members", old_voters, &MEMBERS).with("count", changed_voters);
-            if !out.breaks(&rules::DIRECT_RECONFIG) {
-                return out.settle(request.number, None);
+            let reason =
+                out.because(&rules::ONE_AT_A_TIME).reading_new(&ROLE).with("command", &request.command);
+            reason.with_old_value("members", old_voters, &MEMBERS).with("count", changed_voters);
+            if !out.has_bug(&rules::DIRECT_RECONFIG) {
+                return out.resolve_request(request.number, None);
             }
         }
 
         // Only an injected bug gets here without a committed entry of this term.
         if !self.has_committed_own_term() {
-            let reason = out.because(&rules::CHANGE_WAITS).looks_at(&ROLE).with("term", self.term());
-            reason.broken(&rules::RECONFIG_NO_BARRIER);
+            let reason = out.because(&rules::CHANGE_WAITS).reading_new(&ROLE).with("term", self.term());
+            reason.violated_by(&rules::RECONFIG_NO_BARRIER);
         }
 
         // 2. Append and replicate the joint configuration, or the new one.
@@ -148,16 +149,17 @@ impl Raft {
         // A request that changes nothing is explained like a change of the voters.
         let changes_learners = new.learners != old_learners;
         if new.voters != old_voters || !changes_learners {
-            let reason = out.because(&rules::CHANGE_MEMBERS).looks_at(&ROLE).with("members", new.voters);
+            let reason = out.because(&rules::CHANGE_MEMBERS).reading_new(&ROLE).with("members", new.voters);
             reason.with("index", entry.index).with("quorum", self.extensions.members.quorum());
-            reason.had("before", old_voters, &MEMBERS);
+            reason.with_old_value("before", old_voters, &MEMBERS);
         }
         if changes_learners {
-            let reason = out.because(&rules::CHANGE_LEARNERS).looks_at(&ROLE).with("learners", new.learners);
-            reason.with("index", entry.index).had("before", old_learners, &LEARNERS);
+            let reason =
+                out.because(&rules::CHANGE_LEARNERS).reading_new(&ROLE).with("learners", new.learners);
+            reason.with("index", entry.index).with_old_value("before", old_learners, &LEARNERS);
         }
 
-        out.settle(request.number, Some(entry));
+        out.resolve_request(request.number, Some(entry));
         self.replicate_configuration(out);
     }
 
@@ -170,9 +172,9 @@ impl Raft {
         // Forget the progress of removed servers.
         let Members { voters, learners, .. } = self.extensions.members;
         let members: NodeSet = voters.iter().chain(learners.iter()).collect();
-        self.next_index.keep(members);
-        self.match_index.keep(members);
-        self.sent_index.keep(members);
+        self.next_index.retain(members);
+        self.match_index.retain(members);
+        self.sent_index.retain(members);
 
         // A new server is first sent this entry, and the leader backs up from there.
         for peer in self.peers().filter(|peer| !old_peers.contains(*peer)) {
@@ -194,19 +196,19 @@ impl Raft {
 
     /// A leader that has removed itself steps down once that change is committed (§4.2.2).
     pub(super) fn step_down_if_removed(&mut self, out: &mut Out) {
-        let Members { voters, index, .. } = self.extensions.members;
+        let Members { voters, entry_index: index, .. } = self.extensions.members;
         if self.role != Role::Leader || voters.contains(self.id) {
             return;
         }
         let is_early = self.commit_index < index;
-        if is_early && !out.world.breaks(&rules::STEP_DOWN_EARLY) {
+        if is_early && !out.world.has_bug(&rules::STEP_DOWN_EARLY) {
             return;
         }
 
-        let reason = out.because(&rules::LEADER_REMOVED).looked_at(&ROLE).with("index", index);
-        reason.has("members", voters, &MEMBERS).with("term", self.term());
+        let reason = out.because(&rules::LEADER_REMOVED).reading_old(&ROLE).with("index", index);
+        reason.with_new_value("members", voters, &MEMBERS).with("term", self.term());
         if is_early {
-            reason.broken(&rules::STEP_DOWN_EARLY);
+            reason.violated_by(&rules::STEP_DOWN_EARLY);
         }
 
         self.become_follower(out);

@@ -198,16 +198,16 @@ fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
     let first = ends.next()?;
     let last = ends.next().unwrap_or(first);
 
-    let (_, node) = cx.lab.explained_step()?.change.as_ref()?;
+    let (_, node) = cx.lab.explained_step()?.before_and_after.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
-    Some(labels::list_entries(&entries, &labels::brief).into())
+    Some(labels::list_entries(&entries, &labels::short_value).into())
 }
 
 /// Warnings about injected bugs that do more in this run than the diff shows.
 pub fn caveats(cx: Context<'_>) -> Vec<String> {
     let format = cx.lab.facts.config.format;
     let mut caveats = Vec::new();
-    for bug in &cx.lab.facts.broken {
+    for bug in &cx.lab.facts.injected_bugs {
         if format < RunFormat::V4 && RunFormat::CORRECTED_BUGS.contains(&bug.name) {
             let values = [("format", format.number().into()), ("name", String::from(bug.name).into())];
             caveats.push(cx.catalog.fill("algorithm.old-format", &values));

@@ -2,7 +2,7 @@
 
 use super::entries::{self, Diff, Effect, Entry};
 use super::legend_items;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::algorithm::Listing;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::pane::{CodeRow, Pane, Target};
@@ -32,8 +32,8 @@ fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: Context<'
         CodeRow::Line(id @ (handler, _)) => format!("line-{}-{}", handlers[handler].id, listing.line(id).id),
         CodeRow::Extensions => "extensions".into(),
     };
-    let select = Action::Select(Pane::Algorithm, Some(Target::Code(row)));
-    let commands = listing.action(row).ok().map(|(_, action)| [select, action].map(UiCommand::Action));
+    let select = LabCommand::Select(Pane::Algorithm, Some(Target::Code(row)));
+    let commands = listing.action(row).ok().map(|(_, action)| [select, action].map(UiCommand::LabCommand));
     let selected = listing.selected() == Some(row);
 
     for (index, entry) in entries::of(row, listing, cx).iter().enumerate() {
@@ -56,7 +56,7 @@ pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
         panel.add([Item::text(look, text)]);
     }
 
-    let commands = [UiCommand::Action(Action::Watch)];
+    let commands = [UiCommand::LabCommand(LabCommand::Watch)];
     panel.add(verdicts::view::watch_label(cx).map(|label| Item::button("watch", &label, commands)));
 }
 

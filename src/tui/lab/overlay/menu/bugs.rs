@@ -3,7 +3,7 @@
 use super::{DIGITS, MenuItem, item};
 use crate::model::{InjectedBug, UiText};
 use crate::pseudocode::{Line, Pseudocode};
-use crate::tui::action::{Action, CodeChoice, MenuKind};
+use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::pane::CodeRow;
 use crate::tui::lab::story::featured;
@@ -15,21 +15,21 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
     for featured in featured::of(lab.facts.profile) {
         let bug = featured.bug;
         // The bug of a story is not in the user's own run, where `enter` leads.
-        let checked = lab.facts.broken.contains(&bug) && !lab.can_leave_story();
+        let checked = lab.facts.injected_bugs.contains(&bug) && !lab.can_leave_story();
         items.push(MenuItem {
             heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
             checked,
             description: std::iter::once(featured.consequence()).chain(sources(bug)).collect(),
-            ..item(bug.title(), Action::TryBug(bug, !checked))
+            ..item(bug.title(), LabCommand::TryBug(bug, !checked))
         });
         last_heading = Some(featured.heading);
     }
 
-    let by_line = item("algorithm.other-line".into(), Action::Code(CodeChoice::NextChangeable));
+    let by_line = item("algorithm.other-line".into(), LabCommand::Code(CodeChoice::NextChangeable));
     let key = DIGITS.get(items.len()).copied().unwrap_or("0");
     let heading = Some("failure.others");
     items.push(MenuItem { key, heading, ..by_line.described("algorithm.other-line-about") });
-    let by_name = item("algorithm.other-name".into(), Action::Menu(MenuKind::FindBug));
+    let by_name = item("algorithm.other-name".into(), LabCommand::Menu(MenuKind::FindBug));
     items.push(MenuItem { key: "/", ..by_name.described("help.find-bug") });
     items
 }
@@ -91,5 +91,9 @@ fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
 
     let label = UiText::plain("algorithm.bug").with("kind", bug.title().key.into_owned());
     let label = label.with("name", String::from(bug.name));
-    MenuItem { checked: lab.facts.broken.contains(&bug), description, ..item(label, Action::ToggleBug(bug)) }
+    MenuItem {
+        checked: lab.facts.injected_bugs.contains(&bug),
+        description,
+        ..item(label, LabCommand::ToggleBug(bug))
+    }
 }

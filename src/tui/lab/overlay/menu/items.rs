@@ -5,14 +5,14 @@
 
 use super::{DIGITS, MenuItem, item, options};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
-use crate::model::config::ACCEPTORS;
+use crate::model::config::ACCEPTOR_COUNT;
 use crate::model::{Event, MAX_NODES, UiText};
 use crate::session::show::{PrintedView, history_views};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, KeyAction, LabAction};
+use crate::tui::lab::keys::{self, ActionRow, LabAction};
 use crate::tui::lab::pages;
 use crate::tui::lab::pane::Pane;
 
@@ -27,7 +27,7 @@ pub fn literal(text: impl Into<String>) -> UiText {
 }
 
 /// The item for a row of the table of actions. It is disabled if the action is impossible now.
-pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
+pub fn row_item(lab: &Lab, row: &ActionRow) -> MenuItem {
     let command = row.command(lab);
     MenuItem {
         heading: None,
@@ -36,7 +36,7 @@ pub fn row_item(lab: &Lab, row: &KeyAction) -> MenuItem {
         disabled: command.is_err(),
         label: keys::action_label(lab, row.action),
         description: vec![UiText::plain(row.action.help_key())],
-        command: command.unwrap_or_else(|why| UiCommand::Action(Action::Refuse(why))),
+        command: command.unwrap_or_else(|why| UiCommand::LabCommand(LabCommand::Refuse(why))),
     }
 }
 
@@ -48,7 +48,8 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         1 => "menu.timeline-with-leaders",
         _ => "menu.timeline-about",
     };
-    let timeline = item(UiText::plain(Pane::Time.title()), Action::ToggleHistory).described(about_timeline);
+    let timeline =
+        item(UiText::plain(Pane::Timeline.title()), LabCommand::ToggleHistory).described(about_timeline);
 
     // Whichever page is open, the item closes it.
     let open_page = panes.side().filter(|side| pages::GUARANTEES.contains(side));
@@ -78,8 +79,8 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
 fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
     MenuItem {
         checked: lab.panes.side() == Some(pane),
-        description: vec![UiText::plain(pane.title().replace("pane.", "help."))],
-        ..item(UiText::plain(pane.title()), Action::TogglePane(pane))
+        description: vec![UiText::plain(format!("help.{}", pane.name()))],
+        ..item(UiText::plain(pane.title()), LabCommand::TogglePane(pane))
     }
 }
 
@@ -87,7 +88,7 @@ pub fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
     MenuItem {
         checked: lab.panes.side() == Some(Pane::Printed) && lab.panes.printed() == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
-        ..item(UiText::plain(format!("pane.{}", view.name)), Action::TogglePrintedView(view.name))
+        ..item(UiText::plain(format!("pane.{}", view.name)), LabCommand::TogglePrintedView(view.name))
     }
 }
 
@@ -100,8 +101,8 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
 
     let switch = UiText::plain("menu.switch").with("kind", format!("protocol.{}", other_protocol(lab)));
     items.extend(action_item(lab, LabAction::Protocol).map(|item| MenuItem { label: switch, ..item }));
-    items.extend(action_item(lab, LabAction::Logs));
-    for (situation, &key) in situations::offered(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
+    items.extend(action_item(lab, LabAction::EditLogs));
+    for (situation, &key) in situations::offered_in(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
         items.push(MenuItem { key, ..situation_item(lab, situation) });
     }
     items.extend(action_item(lab, LabAction::BothProtocols).map(|item| MenuItem { key: "v", ..item }));
@@ -111,7 +112,7 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
 
 /// The options of the protocol. The other form of Paxos comes first, in words.
 pub fn options(lab: &Lab) -> Vec<MenuItem> {
-    let same_form = options::label(&ACCEPTORS, ACCEPTORS.default_value());
+    let same_form = options::label(&ACCEPTOR_COUNT, ACCEPTOR_COUNT.default_value());
     let others = options::items(lab).into_iter().filter(|item| item.label != same_form);
     other_roles_item(lab).into_iter().chain(others).collect()
 }
@@ -129,7 +130,7 @@ fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
         return item(label, new_cluster(None, nodes, None));
     }
     if nodes == 1 {
-        return item(label, new_cluster(None, nodes, Some(ACCEPTORS.default_value())));
+        return item(label, new_cluster(None, nodes, Some(ACCEPTOR_COUNT.default_value())));
     }
 
     let acceptors = nodes.saturating_sub(config.proposers().len()).max(1);
@@ -145,24 +146,26 @@ fn other_roles_item(lab: &Lab) -> Option<MenuItem> {
             item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"),
         );
     }
-    let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTORS.default_value()));
+    let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTOR_COUNT.default_value()));
     Some(item(UiText::plain("menu.combined-roles"), action).described("menu.combined-roles-about"))
 }
 
 /// Starts a textbook's cluster, if the setup's protocol has one.
-fn separate_roles(mut setup: Setup, protocol: Option<&str>) -> Option<Action> {
+fn separate_roles(mut setup: Setup, protocol: Option<&str>) -> Option<LabCommand> {
     if !setup.separate_roles() {
         return None;
     }
-    Some(new_cluster(protocol, setup.config.nodes.into(), Some(&ACCEPTORS.get(&setup.config))))
+    Some(new_cluster(protocol, setup.config.nodes.into(), Some(&ACCEPTOR_COUNT.get(&setup.config))))
 }
 
 /// Runs a `cluster` command. Without a protocol, it keeps the other settings.
-fn new_cluster(protocol: Option<&str>, nodes: usize, acceptors: Option<&str>) -> Action {
+fn new_cluster(protocol: Option<&str>, nodes: usize, acceptors: Option<&str>) -> LabCommand {
     let mut pairs = vec![("nodes".into(), nodes.to_string(), NO_COLUMN)];
-    pairs.extend(acceptors.map(|value| ("option".into(), format!("{}={value}", ACCEPTORS.name), NO_COLUMN)));
+    pairs.extend(
+        acceptors.map(|value| ("option".into(), format!("{}={value}", ACCEPTOR_COUNT.name), NO_COLUMN)),
+    );
     let protocol = protocol.map(|name| (name.into(), NO_COLUMN));
-    Action::Run(ScriptCommand::Cluster(ClusterCommand { protocol, pairs }))
+    LabCommand::Run(ScriptCommand::Cluster(ClusterCommand { protocol, settings: pairs }))
 }
 
 /// The protocol that the menu for a new run names, and that the list of protocols opens at.
@@ -174,14 +177,14 @@ pub fn other_protocol(lab: &Lab) -> &'static str {
 /// The item that opens a prepared situation. A classic one of another protocol says that it switches the protocol.
 pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let protocol_key = match situation.protocol() {
-        other if other != lab.facts.profile.name && situation.is_classic => {
+        other if other != lab.facts.profile.name && situation.is_offered_in_all_labs => {
             format!("menu.switches-to-{other}")
         }
         protocol => format!("protocol.{protocol}"),
     };
     let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", protocol_key);
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
-    MenuItem { description, ..item(label, Action::Situation(situation.for_cluster(&lab.facts.config))) }
+    MenuItem { description, ..item(label, LabCommand::Situation(situation.for_cluster(&lab.facts.config))) }
 }
 
 /// The item for an action, if the protocol has it.
@@ -197,9 +200,9 @@ pub fn protocols() -> Vec<MenuItem> {
 
 fn protocol_item(entry: &'static ProtocolEntry) -> MenuItem {
     let name = entry.profile.name;
-    let command = ClusterCommand { protocol: Some((name.into(), NO_COLUMN)), pairs: Vec::new() };
-    let action =
-        separate_roles(Setup::new(entry), Some(name)).unwrap_or(Action::Run(ScriptCommand::Cluster(command)));
+    let command = ClusterCommand { protocol: Some((name.into(), NO_COLUMN)), settings: Vec::new() };
+    let action = separate_roles(Setup::new(entry), Some(name))
+        .unwrap_or(LabCommand::Run(ScriptCommand::Cluster(command)));
     item(UiText::plain(format!("protocol.{name}")), action)
         .described(UiText::plain(format!("home.about-{name}")))
 }
@@ -211,9 +214,9 @@ pub fn leaders(lab: &Lab) -> Vec<MenuItem> {
     let Some((timer, _)) = node.and_then(|node| node.timers.first()) else { return Vec::new() };
 
     let mut items = Vec::new();
-    for leader in lab.session.present().choices(timer).iter() {
-        let command = ScriptCommand::Event(Event::Fire(lab.selection.node, timer, Some(leader)));
-        items.push(item(literal(command.to_string()), Action::Run(command)));
+    for leader in lab.session.cluster().timeout_choices(timer).iter() {
+        let command = ScriptCommand::Event(Event::Timeout(lab.selection.node, timer, Some(leader)));
+        items.push(item(literal(command.to_string()), LabCommand::Run(command)));
     }
     items
 }

@@ -4,10 +4,10 @@
 //! majority. The minority is made of neighbors on the map's ring, so that a single line can separate the two sides.
 
 use super::{MenuItem, assign_digits, item};
-use crate::model::facts::Office;
-use crate::model::{Activity, Ends, Event, Groups, NodeFacts, NodeId, NodeSet, UiText};
+use crate::model::facts::LeaderKind;
+use crate::model::{Activity, Event, LinkSelection, NodeFacts, NodeId, NodeSet, PartitionGroups, UiText};
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::Action;
+use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::network::SLOW_LATENCY;
 use crate::tui::lab::overlay::links::isolate;
@@ -22,9 +22,9 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         items.push(isolate_item(lab));
     }
 
-    let groups = item("network.groups".into(), Action::Groups);
+    let groups = item("network.groups".into(), LabCommand::Groups);
     items.push(groups.described("network.groups-about"));
-    let links = item("network.links".into(), Action::Links);
+    let links = item("network.links".into(), LabCommand::Links);
     items.push(links.described("network.links-about"));
     if lab.facts.nodes.len() > 1 {
         items.extend([slow_item(lab), loss_item(lab)]);
@@ -48,7 +48,7 @@ fn isolate_item(lab: &Lab) -> MenuItem {
     }
 
     let reason = text("network.isolated-already");
-    MenuItem { disabled: true, ..item(label, Action::Refuse(reason.clone())).described(reason) }
+    MenuItem { disabled: true, ..item(label, LabCommand::Refuse(reason.clone())).described(reason) }
 }
 
 /// Slows down the links of the selected node, or restores their speed.
@@ -61,7 +61,12 @@ fn slow_item(lab: &Lab) -> MenuItem {
 
     let text =
         |key| UiText::plain(key).with("node", lab.selection.node).with("time", SLOW_LATENCY.to_string());
-    command_item(lab, text(label), text(about), Event::Slow(Ends::Node(lab.selection.node), latency).into())
+    command_item(
+        lab,
+        text(label),
+        text(about),
+        Event::SetLatency(LinkSelection::Node(lab.selection.node), latency).into(),
+    )
 }
 
 /// Makes the network lossy, or reliable again.
@@ -71,18 +76,20 @@ fn loss_item(lab: &Lab) -> MenuItem {
             lab,
             "network.no-loss".into(),
             "network.no-loss-about".into(),
-            Event::Loss(0).into(),
+            Event::SetLoss(0).into(),
         );
     }
     let label = UiText::plain("network.loss").with("percent", u64::from(LOSS));
-    command_item(lab, label, "network.loss-about".into(), Event::Loss(LOSS).into())
+    command_item(lab, label, "network.loss-about".into(), Event::SetLoss(LOSS).into())
 }
 
 /// The item for a command. It is disabled if the lesson forbids the command.
 fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand) -> MenuItem {
     match lab.forbidden(&command) {
-        Some(reason) => MenuItem { disabled: true, ..item(label, Action::Refuse(reason)).described(about) },
-        None => item(label, Action::Run(command)).described(about),
+        Some(reason) => {
+            MenuItem { disabled: true, ..item(label, LabCommand::Refuse(reason)).described(about) }
+        }
+        None => item(label, LabCommand::Run(command)).described(about),
     }
 }
 
@@ -90,8 +97,9 @@ fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand)
 fn driver(lab: &Lab) -> Option<&NodeFacts> {
     let facts = &lab.facts;
     let leader = if facts.holds_elections() { facts.newest_leader() } else { None };
-    let coordinators = facts.nodes.iter().filter(|node| node.status.office() == Some(Office::Coordinator));
-    let round_starters = lab.cache.overview.rounds.iter().rev().filter_map(|round| facts.node(round.node?));
+    let coordinators =
+        facts.nodes.iter().filter(|node| node.status.leader_kind() == Some(LeaderKind::Coordinator));
+    let round_starters = lab.cache.overview.rounds.iter().rev().filter_map(|round| facts.node(round.owner?));
 
     let mut by_preference = leader.into_iter().chain(coordinators).chain(round_starters);
     by_preference.find(|node| node.up)
@@ -99,23 +107,23 @@ fn driver(lab: &Lab) -> Option<&NodeFacts> {
 
 /// The catalog key of a node's role in the menu.
 fn role_key(node: &NodeFacts, lab: &Lab) -> &'static str {
-    let decides_one_value = lab.facts.profile.purpose.one;
-    let role_name = node.status.word;
-    match (role_name, node.status.doing) {
+    let decides_one_value = lab.facts.profile.liveness.is_single_decree;
+    let role_name = node.status.role_key;
+    match (role_name, node.status.activity) {
         ("word.coordinator", _) => "network.coordinator",
         ("word.primary", _) => "network.primary",
         ("word.candidate", _) => "network.candidate",
-        (_, Activity::Leads) if !decides_one_value => "network.leader",
-        (_, Activity::Asks | Activity::Leads) => "network.proposer",
+        (_, Activity::Leading) if !decides_one_value => "network.leader",
+        (_, Activity::Campaigning | Activity::Leading) => "network.proposer",
         _ => "network.node",
     }
 }
 
 /// Two partitions into a minority and a majority of the voters, with the driver on either side.
 fn partitions(lab: &Lab) -> Vec<MenuItem> {
-    let nodes: NodeSet = lab.facts.config.all().collect();
+    let nodes: NodeSet = lab.facts.config.node_ids().collect();
     let voters = lab.session.members().unwrap_or(lab.facts.config.acceptors());
-    let minority_size = voters.len().saturating_sub(voters.majority());
+    let minority_size = voters.len().saturating_sub(voters.majority_size());
     if minority_size == 0 {
         return Vec::new();
     }
@@ -132,7 +140,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
     let mut arcs: Vec<NodeSet> =
         (0..=minority_size).flat_map(|size| ring_arcs(lab, node, voters, size)).collect();
     arcs.sort_by_key(|arc| {
-        let sizes = (arc.among(voters).len(), arc.without(running).len());
+        let sizes = (arc.intersection(voters).len(), arc.without(running).len());
         (leaves_too_few(*arc), Reverse(sizes), walls(*arc, nodes))
     });
     // A separate proposer leaves its rivals on the other side, where they can still get a value chosen.
@@ -140,7 +148,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
     let with_driver = arcs
         .iter()
         .filter(|arc| arc.contains(node))
-        .min_by_key(|arc| (leaves_too_few(**arc), arc.among(rivals).len()));
+        .min_by_key(|arc| (leaves_too_few(**arc), arc.intersection(rivals).len()));
     let without_driver = arcs.iter().find(|arc| !arc.contains(node));
 
     let mut items = Vec::new();
@@ -149,7 +157,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
         let majority: NodeSet = nodes.iter().filter(|other| !minority.contains(*other)).collect();
         let about = UiText::plain("network.sides").with("minority", minority).with("majority", majority);
         let label = UiText::plain(key).with("kind", String::from(role)).with("node", node);
-        let partition = Event::Partition(Groups(vec![minority, majority]));
+        let partition = Event::Partition(PartitionGroups(vec![minority, majority]));
         items.push(command_item(lab, label, about, partition.into()));
     }
     items
@@ -163,7 +171,7 @@ fn walls(group: NodeSet, nodes: NodeSet) -> usize {
 
 /// The stretches of the ring that have `size` voters. They begin at `first`, and then at each earlier node.
 fn ring_arcs(lab: &Lab, first: NodeId, voters: NodeSet, size: usize) -> Vec<NodeSet> {
-    let mut ring: Vec<NodeId> = lab.facts.config.all().collect();
+    let mut ring: Vec<NodeId> = lab.facts.config.node_ids().collect();
     ring.rotate_left(first.index());
 
     let mut arcs = Vec::new();
@@ -171,7 +179,7 @@ fn ring_arcs(lab: &Lab, first: NodeId, voters: NodeSet, size: usize) -> Vec<Node
         let mut arc = NodeSet::default();
         for node in &ring {
             arc.insert(*node);
-            if arc.among(voters).len() == size {
+            if arc.intersection(voters).len() == size {
                 arcs.push(arc);
             }
         }

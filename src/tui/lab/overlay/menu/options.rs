@@ -1,9 +1,9 @@
 //! The items for the options of a protocol.
 
 use super::{MenuItem, item};
-use crate::model::config::ACCEPTORS;
+use crate::model::config::ACCEPTOR_COUNT;
 use crate::model::{ProtocolOption, UiText};
-use crate::tui::action::Action;
+use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
 
 /// How the command that sets an option begins.
@@ -12,7 +12,7 @@ pub const COMMAND: &str = "cluster option=";
 /// The keywords that an option could have instead of its value.
 fn other_values(option: &ProtocolOption, lab: &Lab) -> Vec<&'static str> {
     let current = option.get(&lab.facts.config);
-    option.words.iter().copied().filter(|word| *word != current).collect()
+    option.keywords.iter().copied().filter(|word| *word != current).collect()
 }
 
 pub fn label(option: &ProtocolOption, value: &str) -> UiText {
@@ -27,8 +27,8 @@ fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
 
 /// A new number or range with which the cluster can start, if the option takes one.
 fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
-    let counts_voters = [ACCEPTORS.name, "members"].contains(&option.name);
-    let examples: &[&str] = if option.spans {
+    let counts_voters = [ACCEPTOR_COUNT.name, "members"].contains(&option.name);
+    let examples: &[&str] = if option.accepts_range {
         &["100..200", "300..600"]
     } else if counts_voters {
         &["3", "4", "2", "1"]
@@ -38,7 +38,7 @@ fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
 
     examples.iter().copied().filter(|example| *example != option.get(&lab.facts.config)).find(|example| {
         let mut setup = lab.session.setup().clone();
-        setup.plants.clear();
+        setup.given_state.clear();
         option.set(&mut setup.config, example).is_some() && setup.start().is_ok()
     })
 }
@@ -46,17 +46,17 @@ fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
 /// An item for each keyword, and one that asks for a number. Each starts a new run.
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
-    for option in lab.facts.profile.choices {
+    for option in lab.facts.profile.options {
         let command = format!("{COMMAND}{}=", option.name);
         let mut add = |value, action| {
             items.push(item(label(option, value), action).described(description(option, lab)))
         };
 
         for value in other_values(option, lab) {
-            add(value, Action::RunText(format!("{command}{value}")));
+            add(value, LabCommand::RunText(format!("{command}{value}")));
         }
         if let Some(example) = example(option, lab) {
-            add("…", Action::Prompt(command, example.into()));
+            add("…", LabCommand::Prompt(command, example.into()));
         }
     }
     items

@@ -10,10 +10,10 @@ use crate::session::show::history_views;
 use crate::session::situations;
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::home::theme_texts;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, KeyAction, LabAction, Mode};
+use crate::tui::lab::keys::{self, ActionRow, LabAction, Mode};
 use crate::tui::lab::pane::Target;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::theme::ThemeName;
@@ -55,14 +55,15 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
         items.extend(situations::all().map(|situation| situation_item(lab, situation)));
     }
 
-    let lines = complete::lines(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
+    let lines =
+        complete::possible_commands(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
     items.extend(lines.map(command_item));
     items
 }
 
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
-    let mut rows: Vec<&KeyAction> =
+    let mut rows: Vec<&ActionRow> =
         Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
     rows.sort_by_key(|row| {
         ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
@@ -89,7 +90,7 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// Whether the key of a row stands for another row now.
-fn is_shadowed(row: &KeyAction, lab: &Lab) -> bool {
+fn is_shadowed(row: &ActionRow, lab: &Lab) -> bool {
     let Some(label) = row.label() else { return false };
     let (event, _) = keys::key(label);
     keys::resolve(lab, event).is_some_and(|(action, _)| action != row.action)
@@ -99,7 +100,7 @@ fn is_shadowed(row: &KeyAction, lab: &Lab) -> bool {
 fn node_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
     for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
-        let select = Action::Select(lab.panes.focus(), Some(Target::Node(node.id)));
+        let select = LabCommand::Select(lab.panes.focus(), Some(Target::Node(node.id)));
         let label = UiText::plain("palette.node").with("node", node.id);
         items.push(MenuItem { key, ..item(label, select).described("help.node") });
     }
@@ -109,7 +110,7 @@ fn node_items(lab: &Lab) -> Vec<MenuItem> {
 /// Whether the open lesson allows a command.
 fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
     // Complete an unfinished command with a number so that it parses.
-    let needs_argument = choice.more;
+    let needs_argument = choice.needs_more;
     let line = format!("{}{}", choice.text, if needs_argument { " 1" } else { "" });
 
     let Ok(Some(command)) = parse::parse(&line, &lab.session.grammar()) else { return true };
@@ -119,12 +120,12 @@ fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
 /// The item for a script command. One that needs more arguments opens the prompt.
 fn command_item(suggestion: Suggestion) -> MenuItem {
     let text = suggestion.text;
-    let command = if suggestion.more {
-        item(literal(format!("{text} …")), Action::Prompt(":".into(), format!("{text} ")))
+    let command = if suggestion.needs_more {
+        item(literal(format!("{text} …")), LabCommand::Prompt(":".into(), format!("{text} ")))
     } else {
-        item(literal(text.clone()), Action::RunText(text))
+        item(literal(text.clone()), LabCommand::RunText(text))
     };
-    MenuItem { key: ":", ..command.described(suggestion.about) }
+    MenuItem { key: ":", ..command.described(suggestion.description) }
 }
 
 fn theme_item(theme: ThemeName) -> MenuItem {
@@ -143,5 +144,5 @@ fn theme_item(theme: ThemeName) -> MenuItem {
 /// The item for a lesson that a search has found.
 pub fn lesson_item(card: &'static LessonCard, language: Language) -> MenuItem {
     let label = UiText::plain("palette.lesson").with("title", card.title(language).to_string());
-    item(label, Action::Lesson(&card.id)).described("palette.lesson-about")
+    item(label, LabCommand::Lesson(&card.id)).described("palette.lesson-about")
 }

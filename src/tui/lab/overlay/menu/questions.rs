@@ -2,7 +2,7 @@
 
 use super::{MenuItem, item};
 use crate::model::UiText;
-use crate::tui::action::{Action, MenuKind};
+use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::why::question::{self, Focus, Question, Survey};
 
@@ -18,7 +18,7 @@ pub fn offered(lab: &Lab) -> Vec<MenuItem> {
     }
     let mut items: Vec<MenuItem> = questions.into_iter().map(question_item).collect();
 
-    let search = item(UiText::plain("question.find"), Action::Menu(MenuKind::FindQuestion));
+    let search = item(UiText::plain("question.find"), LabCommand::Menu(MenuKind::FindQuestion));
     items.push(MenuItem { key: "/", ..search });
     items
 }
@@ -29,7 +29,7 @@ pub fn all(lab: &Lab) -> Vec<MenuItem> {
 }
 
 fn survey(lab: &Lab) -> Survey<'_> {
-    Survey::new(lab.session.history(), &lab.facts, focus(lab), lab.cache.narration.account())
+    Survey::new(lab.session.history(), &lab.facts, focus(lab), lab.cache.narration.description())
 }
 
 /// What the user is looking at, which decides what the questions are about.
@@ -42,5 +42,5 @@ fn focus(lab: &Lab) -> Focus {
 }
 
 fn question_item(question: Question) -> MenuItem {
-    item(question.text.clone(), Action::Ask(question))
+    item(question.text.clone(), LabCommand::Ask(question))
 }

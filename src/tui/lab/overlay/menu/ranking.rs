@@ -5,7 +5,7 @@ use super::{MenuItem, options, palette};
 use crate::i18n::{Language, MessageCatalog};
 use crate::lesson::index::{self, Document, Found, ItemIndex, Role};
 use crate::sim::parse;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 
 /// The largest number of lessons among the results.
 const MAX_LESSONS: usize = 3;
@@ -149,7 +149,7 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
     // A command is also found by the other names of its verb.
     if let Some(line) = line(item) {
         let (verb, arguments) = line.split_once(' ').unwrap_or((line, ""));
-        let names = parse::stored_verb(verb).map(parse::verb_names).unwrap_or_default();
+        let names = parse::canonical_verb(verb).map(parse::verb_names).unwrap_or_default();
         let aliases = names.iter().filter(|name| **name != verb);
         document.extend(aliases.map(|alias| (Role::Name, format!("{alias} {arguments}"))));
     }
@@ -159,16 +159,18 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
 /// The script command that an item runs or begins.
 fn line(item: &MenuItem) -> Option<&str> {
     match &item.command {
-        UiCommand::Action(Action::RunText(line)) => Some(line),
-        UiCommand::Action(Action::Prompt(prefix, line)) if prefix == ":" => Some(line),
-        UiCommand::Action(Action::Prompt(prefix, _)) if prefix.starts_with(options::COMMAND) => Some(prefix),
+        UiCommand::LabCommand(LabCommand::RunText(line)) => Some(line),
+        UiCommand::LabCommand(LabCommand::Prompt(prefix, line)) if prefix == ":" => Some(line),
+        UiCommand::LabCommand(LabCommand::Prompt(prefix, _)) if prefix.starts_with(options::COMMAND) => {
+            Some(prefix)
+        }
         _ => None,
     }
 }
 
 /// The name of the bug that an item stands for.
 fn bug(item: &MenuItem) -> Option<&str> {
-    if let UiCommand::Action(Action::ToggleBug(bug)) = &item.command {
+    if let UiCommand::LabCommand(LabCommand::ToggleBug(bug)) = &item.command {
         Some(bug.name)
     } else {
         injected_bug(item)
@@ -177,7 +179,7 @@ fn bug(item: &MenuItem) -> Option<&str> {
 
 /// The name of the bug that a command injects.
 fn injected_bug(item: &MenuItem) -> Option<&str> {
-    let UiCommand::Action(Action::RunText(line)) = &item.command else { return None };
+    let UiCommand::LabCommand(LabCommand::RunText(line)) = &item.command else { return None };
     let (verb, name) = line.split_once(' ')?;
-    if parse::stored_verb(verb) == Some("break") { Some(name) } else { None }
+    if parse::canonical_verb(verb) == Some("break") { Some(name) } else { None }
 }

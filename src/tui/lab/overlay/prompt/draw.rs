@@ -107,7 +107,7 @@ impl Prompt {
     fn suggestions(&self, cx: Context<'_>) -> List {
         let description = if self.offers_ready_searches() { cx.catalog.get("prompt.search") } else { "" };
         let mut items = Vec::new();
-        for (index, choice) in self.completion.choices.iter().enumerate() {
+        for (index, choice) in self.completion.suggestions.iter().enumerate() {
             let SuggestionText { name, note } = SuggestionText::of(choice, cx.catalog);
             let item = ListItem::new(name, Some(UiCommand::SelectIndex(index)));
             items.push(ListItem { detail: note, description: description.into(), ..item });
@@ -184,7 +184,7 @@ impl Prompt {
             "prompt.hint-send".into()
         } else if self.offers_ready_searches() {
             "prompt.hint-search".into()
-        } else if self.completion.choices.is_empty() {
+        } else if self.completion.suggestions.is_empty() {
             "prompt.hint".into()
         } else {
             "prompt.hint-tab".into()

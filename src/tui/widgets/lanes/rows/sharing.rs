@@ -4,7 +4,7 @@
 //! heartbeats among other messages, the replies to them, and messages to a node that is down.
 
 use super::folding::{Folding, fold};
-use super::{Arrow, Fan, Fate, Row};
+use super::{Arrow, Fate, MessageGroup, Row};
 use crate::diagram::contents::{ShownMessage, likeness};
 use crate::model::NodeSet;
 use crate::tui::widgets::lanes::LaneScene;
@@ -35,7 +35,7 @@ impl<'a> InFlight<'a> {
             flights.iter().position(|flight| Some(flight.message.id) == scene.map.selected_message);
 
         let mut arrows = Vec::with_capacity(flights.len());
-        for (position, likeness) in likeness::of_messages(&fates).into_iter().enumerate() {
+        for (position, grouping_key) in likeness::of_messages(&fates).into_iter().enumerate() {
             let flight = &flights[position];
             let (message, fate) = fates[position];
             arrows.push(Arrow {
@@ -46,7 +46,7 @@ impl<'a> InFlight<'a> {
                 is_selected: selected == Some(position),
                 is_background: scene.background.binary_search(&message.id).is_ok(),
                 rival: flight.rival,
-                likeness,
+                likeness: grouping_key,
             });
         }
         InFlight { scene, arrows, down }
@@ -90,8 +90,8 @@ impl<'a> InFlight<'a> {
             let index =
                 if shares { *indexes[arrow.likeness.row].get_or_insert(rows.len()) } else { rows.len() };
             match rows.get_mut(index) {
-                Some(Row::Messages(fan)) => fan.arrows.push(arrow),
-                _ => rows.push(Row::Messages(Fan::new(vec![arrow]))),
+                Some(Row::Messages(group)) => group.arrows.push(arrow),
+                _ => rows.push(Row::Messages(MessageGroup::new(vec![arrow]))),
             }
         }
         rows.extend(timer.map(Row::Timer));

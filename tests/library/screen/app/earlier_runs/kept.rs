@@ -1,7 +1,7 @@
 //! No journal is deleted or overwritten, and the list has the most recent runs.
 
 use super::{list, play, start, write_journals};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::app::home::open;
 use crate::screen::driver::press_without_frames;
@@ -96,7 +96,7 @@ fn lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
 }
 
 /// Makes or resumes a run, changes it and leaves it. Returns its script, and updates the scripts that must be listed.
-fn use_lab(app: &mut App, sitting: usize, random: &mut Numbers, to_list: &mut Vec<String>) -> String {
+fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<String>) -> String {
     // The listed run that a new journal continues, if any. The one that is still open goes on in its own journal.
     let mut resumed = None;
     let rows = list(app).len();
@@ -118,9 +118,9 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Numbers, to_list: &mut Ve
 
     let choices = if random.below(3) == 0 { &KEYS[..] } else { &KEYS[..6] };
     mark(app, 2 * sitting);
-    let (keys, starts) = (random.one_of(choices), lab(app).session.starts());
+    let (keys, starts) = (random.one_of(choices), lab(app).session.run_generation());
     press_without_frames(app, keys);
-    let has_begun_run = lab(app).session.starts() > starts && !keys.contains("switch");
+    let has_begun_run = lab(app).session.run_generation() > starts && !keys.contains("switch");
     to_list.extend(resumed.filter(|_| has_begun_run));
 
     mark(app, 2 * sitting + 1);
@@ -135,7 +135,7 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Numbers, to_list: &mut Ve
 fn check_random_use(seed: u64, sittings: usize) {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     let mut windows = vec![start(folder), start(folder)];
     let mut to_list = Vec::new();
     // The script of the run that was left in each journal.

@@ -3,7 +3,7 @@
 use super::player::{Player, has_words_of, squeezed};
 use super::rule::Rule;
 use synod::lesson::markup::plain;
-use synod::lesson::sheet::Tone;
+use synod::lesson::sheet::TextRole;
 use synod::model::Event;
 use synod::tui::lab::mission::Stage;
 use synod::tui::lesson::update::refresh;
@@ -24,7 +24,7 @@ const KEYS: [(&str, &str); 10] = [
 const MAX_HINTS: usize = 80;
 
 fn hint(player: &Player) -> Option<String> {
-    let item = player.page().runner.items().into_iter().find(|item| item.tone == Tone::Hint)?;
+    let item = player.page().runner.items().into_iter().find(|item| item.role == TextRole::Hint)?;
     Some(plain(&item.blocks).concat())
 }
 
@@ -55,7 +55,7 @@ pub fn follow(player: &mut Player) {
         player.press("u");
     }
     if !player.page().has_acted() {
-        let first = player.page().runner.task().lines().next().unwrap().line.to_string();
+        let first = player.page().runner.task().commands().next().unwrap().command.to_string();
         player.outcome.has_followed_hints = true;
         type_command(player, &first);
     }
@@ -102,10 +102,10 @@ fn obey(player: &mut Player, hint: &str) -> bool {
 
     let values = match (&player.moves()[moves..], selected) {
         ([Event::Deliver(_) | Event::Drop(_)], Some(message)) => {
-            let label = catalog.format(&message.word);
+            let label = catalog.format(&message.label);
             vec![("message", label.into()), ("from", message.from.into()), ("node", message.to.into())]
         }
-        ([Event::Crash(node) | Event::Restart(node) | Event::Fire(node, ..)], _) => {
+        ([Event::Crash(node) | Event::Restart(node) | Event::Timeout(node, ..)], _) => {
             vec![("node", (*node).into())]
         }
         ([Event::Partition(groups)], _) if phrase == "way.isolate" => {

@@ -27,12 +27,12 @@ pub struct Before {
 
 /// A name that the messages of one broadcast share, and another that the replies to it share.
 fn broadcast_of(message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> String {
-    let kind = message.kind().line;
-    match timeline.message(message.step()) {
+    let kind = message.kind().script_name;
+    match timeline.message(message.sent_in_step()) {
         Some(request) if kind.ends_with("reply") || REPLIES.contains(&kind) => {
             format!("replies to {}", broadcast_of(&**request, timeline))
         }
-        _ => format!("{kind} of step {} for {:?}", message.step(), message.field("slot")),
+        _ => format!("{kind} of step {} for {:?}", message.sent_in_step(), message.field("slot")),
     }
 }
 
@@ -40,14 +40,14 @@ impl Before {
     pub fn of(player: &Player, input: Input<'_>) -> Option<Before> {
         let Input::Key(key) = input else { return None };
         let page = player.page();
-        let turn = page.runner.turn().filter(|_| page.awaits_action() || player.stage().is_some())?;
+        let turn = page.runner.learner_run().filter(|_| page.awaits_action() || player.stage().is_some())?;
         let (label, command) = binding(&player.state, key)?;
 
-        let flights = turn.run.present().flights();
+        let flights = turn.run.cluster().messages_in_flight();
         let timeline = Timeline::of(turn.run.history());
         let name_of = |id: u64| {
-            let flight = flights.iter().find(|flight| flight.letter.id().0 == id)?;
-            Some(broadcast_of(&*flight.letter, &timeline))
+            let flight = flights.iter().find(|flight| flight.message.id().0 == id)?;
+            Some(broadcast_of(&*flight.message, &timeline))
         };
         let selected = page.selected_message().map(|message| message.id);
         let deliverable = page.deliverable().map(|message| message.id);
@@ -58,7 +58,7 @@ impl Before {
             is_in_footer: footer_keys(&player.state).iter().any(|(offered, _)| *offered == key),
             moves: turn.attempt.events() as usize,
             selected,
-            in_flight: flights.iter().map(|flight| flight.letter.id().0).collect(),
+            in_flight: flights.iter().map(|flight| flight.message.id().0).collect(),
             broadcast: deliverable.filter(|id| name_of(*id) == selected.and_then(name_of)).collect(),
         })
     }
@@ -71,7 +71,7 @@ impl Before {
 
         let is_move = match self.command {
             UiCommand::Deliver => self.is_in_footer,
-            UiCommand::DeliverPhase | UiCommand::Do(_) => true,
+            UiCommand::DeliverPhase | UiCommand::ApplyVerb(_) => true,
             _ => false,
         };
         if !is_move {
@@ -88,13 +88,15 @@ impl Before {
 
     fn announces(&self, event: &Event) -> bool {
         let label = &*self.label.key;
-        let names = |node| self.label.values.contains(&("node", synod::model::Datum::from(node)));
+        let names = |node| self.label.arguments.contains(&("node", synod::model::Datum::from(node)));
         match event {
-            Event::Deliver(id) => !matches!(self.command, UiCommand::Do(_)) && self.selected == Some(id.0),
+            Event::Deliver(id) => {
+                !matches!(self.command, UiCommand::ApplyVerb(_)) && self.selected == Some(id.0)
+            }
             Event::Drop(id) => label.starts_with("keys.drop") && self.selected == Some(id.0),
             Event::Crash(node) => label == "keys.crash" && names(*node),
             Event::Restart(node) => label == "keys.restart" && names(*node),
-            Event::Fire(node, ..) => label == "keys.time-out" && names(*node),
+            Event::Timeout(node, ..) => label == "keys.time-out" && names(*node),
             Event::Request(node, _) => label == "keys.request" && names(*node),
             Event::Partition(_) => label == "keys.links",
             Event::Heal(None) => label == "keys.mend-all",
@@ -104,7 +106,7 @@ impl Before {
 
     fn check_broadcast(&self, made: &[Event], player: &mut Player) {
         let delivered: BTreeSet<u64> =
-            made.iter().filter_map(Event::on_message).map(|(_, id)| id.0).collect();
+            made.iter().filter_map(Event::message_action).map(|(_, id)| id.0).collect();
         let fault = format!("delivered {delivered:?} instead of {:?}", self.broadcast);
         if player.page().is_reached() {
             return player.require(Rule::Broadcast, delivered.is_subset(&self.broadcast), &fault);

@@ -1,6 +1,6 @@
 //! Tries to reach a goal of a mission from the learner's state. Unlike the hints, it may not go back.
 
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::screen::driver::{parse, send};
 use synod::lesson::Runner;
 use synod::model::Facts;
@@ -16,13 +16,13 @@ pub fn reach_goal(mut state: State, attempts: usize) -> bool {
         parse("esc").into_iter().for_each(|input| send(&mut state, input));
     }
     let runner = &mut state.screens.lesson_mut().unwrap().runner;
-    let start = runner.turn().unwrap().run.history().cursor();
+    let start = runner.learner_run().unwrap().run.history().cursor();
     let before = goals_reached(runner);
     if solution_reaches_goal(runner, before) {
         return true;
     }
 
-    let mut random = Numbers(0);
+    let mut random = Rng(0);
     (0..attempts).any(|_| {
         runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
         // Some ways need the messages in flight. Others need a new round, for which random moves rarely clear the way.
@@ -50,7 +50,7 @@ fn solution_reaches_goal(runner: &mut Runner, goals_before: usize) -> bool {
     false
 }
 
-fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mut Numbers) -> bool {
+fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mut Rng) -> bool {
     for _ in 0..=random.below(MAX_RANDOM_MOVES) {
         let commands = random_move(runner, random);
         try_all(runner, &commands);
@@ -72,14 +72,15 @@ fn try_all(runner: &mut Runner, commands: &[String]) {
 }
 
 fn goals_reached(runner: &Runner) -> usize {
-    runner.aims().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 /// Clears up, and repeats the events before the mission and each ending of its solution.
 fn fresh_attempt(runner: &Runner) -> Vec<String> {
     let playthrough = runner.playthrough();
-    let opening = playthrough.run.past(playthrough.scenes[runner.position().task].begin.moment).script();
-    let solution = runner.task().lines().map(|command| command.line.to_string());
+    let opening =
+        playthrough.run.copy_until(playthrough.played_tasks[runner.position().task].begin.moment).script();
+    let solution = runner.task().commands().map(|command| command.command.to_string());
 
     let mut commands = clear_up(&runner.facts());
     commands.extend(opening.lines().filter(|line| !line.starts_with("cluster")).map(String::from));
@@ -94,11 +95,11 @@ fn clear_up(facts: &Facts) -> Vec<String> {
 }
 
 fn for_each_message(verb: &str, facts: &Facts) -> Vec<String> {
-    facts.messages.iter().map(|flight| format!("{verb} {}", flight.letter.id())).collect()
+    facts.messages.iter().map(|flight| format!("{verb} {}", flight.message.id())).collect()
 }
 
 /// One command, or a sequence that single random commands would rarely form.
-fn random_move(runner: &Runner, random: &mut Numbers) -> Vec<String> {
+fn random_move(runner: &Runner, random: &mut Rng) -> Vec<String> {
     let facts = runner.facts();
     let node = random.one_of(&facts.nodes).id;
 

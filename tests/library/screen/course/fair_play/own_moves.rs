@@ -3,7 +3,7 @@
 //! This search shares no code with the one behind the hints, which may also use other keys.
 
 use super::player::Player;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use synod::lesson::Runner;
 use synod::model::Event;
 use synod::sim::script::ScriptCommand;
@@ -21,10 +21,10 @@ pub fn win_after(player: &Player, moves: &[Event], attempts: usize) -> bool {
     for event in moves {
         runner.act(&ScriptCommand::Event(event.clone()).to_string(), &mut |_| {}).unwrap();
     }
-    let start = runner.turn().unwrap().run.history().cursor();
-    let solution: Vec<String> = runner.task().lines().map(|command| command.line.to_string()).collect();
+    let start = runner.learner_run().unwrap().run.history().cursor();
+    let solution: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
 
-    let mut random = Numbers(0);
+    let mut random = Rng(0);
     (0..attempts).any(|_| {
         runner.change(|run| run.run(ScriptCommand::Goto(start as u64), &mut |_| {})).unwrap();
         attempt(runner, &solution, &mut random)
@@ -32,7 +32,7 @@ pub fn win_after(player: &Player, moves: &[Event], attempts: usize) -> bool {
 }
 
 /// Makes some random moves, and then plays an end of the solution. A command that is impossible changes nothing.
-fn attempt(runner: &mut Runner, solution: &[String], random: &mut Numbers) -> bool {
+fn attempt(runner: &mut Runner, solution: &[String], random: &mut Rng) -> bool {
     let random_moves = random.below(MAX_RANDOM_MOVES) >> random.below(4);
     for _ in 0..random_moves {
         let Some(command) = random.pick(&own_moves(runner, solution)) else { break };
@@ -43,19 +43,20 @@ fn attempt(runner: &mut Runner, solution: &[String], random: &mut Numbers) -> bo
     for command in ending.iter().filter(|command| !["back", "goto"].contains(&verb(command))) {
         _ = runner.act(command, &mut |_| {});
     }
-    runner.turn().unwrap().attempt.reached.is_some()
+    runner.learner_run().unwrap().attempt.reached.is_some()
 }
 
 /// The commands that can be tried now. There are none once the attempt is decided.
 fn own_moves(runner: &Runner, solution: &[String]) -> Vec<String> {
-    let turn = runner.turn().unwrap();
-    if turn.attempt.spoiled || turn.attempt.reached.is_some() {
+    let turn = runner.learner_run().unwrap();
+    if turn.attempt.is_lost || turn.attempt.reached.is_some() {
         return Vec::new();
     }
 
-    let cluster = turn.run.present();
-    let drops = cluster.flights().into_iter().map(|flight| Event::Drop(flight.letter.id()));
-    let events = cluster.enabled().into_iter().filter(|event| !matches!(event, Event::Drop(_))).chain(drops);
+    let cluster = turn.run.cluster();
+    let drops = cluster.messages_in_flight().into_iter().map(|flight| Event::Drop(flight.message.id()));
+    let events =
+        cluster.enabled_events().into_iter().filter(|event| !matches!(event, Event::Drop(_))).chain(drops);
     let mut commands: Vec<String> = events.map(|event| event.to_string()).collect();
 
     let is_own = |word: &str| word == "deliver" || solution.iter().any(|command| verb(command) == word);

@@ -2,7 +2,7 @@
 
 use super::rule::Rule;
 use super::{hints, keys, mission_ways, own_moves, visible};
-use crate::screen::course::lesson::{NORMAL, learn, screen};
+use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{moves, page};
 use crate::screen::course::true_labels;
 use crate::screen::driver::{Input, key, labels_in, menu, parse, send};
@@ -52,7 +52,7 @@ pub fn has_words_of(template: &str, text: &str) -> bool {
 
 impl Player {
     pub fn open(id: &str, task: usize, language: Language) -> Player {
-        let state = learn(id, task, "", language);
+        let state = lesson_after(id, task, "", language);
         let place = format!("{id}/{}", page(&state).runner.task().id.get_ref());
         let outcome = Outcome { place, ..Outcome::default() };
 
@@ -71,7 +71,7 @@ impl Player {
 
     /// The learner's moves in the current task.
     pub fn moves(&self) -> Vec<Event> {
-        let history = self.page().runner.turn().unwrap().run.history();
+        let history = self.page().runner.learner_run().unwrap().run.history();
         let path = history.path(history.cursor());
         let own = &path[path.len() - moves(&self.state) as usize..];
         own.iter().map(|id| history.moment(*id).unwrap().event.clone()).collect()
@@ -179,10 +179,10 @@ impl Player {
         hints::follow(self);
         self.require(Rule::Blame, self.page().is_reached(), "no win from before the blamed move");
 
-        let mut solution = self.page().runner.task().lines().map(|command| command.line.to_string());
+        let mut solution = self.page().runner.task().commands().map(|command| command.command.to_string());
         let offers_only_deliveries = solution.all(|line| line.starts_with("deliver") || line == "settle");
         drop(solution);
-        let starts_round = |event: &Event| matches!(event, Event::Fire(..) | Event::Request(..));
+        let starts_round = |event: &Event| matches!(event, Event::Timeout(..) | Event::Request(..));
         let has_new_round = self.moves()[kept_moves..].iter().any(starts_round);
         if offers_only_deliveries && has_new_round {
             let has_way = own_moves::win_after(self, &lost_run[..kept_moves], own_moves::THOROUGH);
@@ -235,12 +235,13 @@ impl Player {
             seen = self.page().runner.facts();
             self.press("pgdn");
         }
-        while !self.page().is_last() && self.page().cached_layout.as_ref().unwrap().layout.stages.is_empty() {
+        while !self.page().is_last() && self.page().cached_layout.as_ref().unwrap().layout.diagrams.is_empty()
+        {
             self.press("pgdn");
         }
 
         let page = self.page();
-        let solution = page.runner.playthrough().scenes[task].end();
+        let solution = page.runner.playthrough().played_tasks[task].end();
         let path = page.runner.playthrough().run.history().path(page.runner.checkpoint().moment);
         let continues = !page.is_last() && path.contains(&solution.moment);
         let nodes = |facts| -> Vec<_> {

@@ -16,7 +16,7 @@ pub fn check(player: &mut Player) {
         check_mission(player);
     } else if page.is_question() && player.state.hit_map.text_rows.1 == 0 {
         check_question(player);
-    } else if page.page() == Page::Turn && !page.runner.is_mission() {
+    } else if page.page() == Page::Exercise && !page.runner.is_mission() {
         check_goals(player);
         check_selection(player);
     }
@@ -27,13 +27,13 @@ fn check_mission(player: &mut Player) {
         return;
     }
     // A run may head for a later ending first, so the current goal need not be the first open one.
-    let goals = player.page().runner.aims();
+    let goals = player.page().runner.conditions();
     let is_shown = goals.iter().any(|(goal, is_reached)| !is_reached && player.shows(&plain(goal).concat()));
     player.require(Rule::Goals, is_shown, "the mission's goal is missing");
 }
 
 fn check_goals(player: &mut Player) {
-    for (goal, _) in player.page().runner.aims() {
+    for (goal, _) in player.page().runner.conditions() {
         player.require(Rule::Goals, player.shows(&plain(&goal).concat()), "a goal is missing");
     }
 }
@@ -45,7 +45,7 @@ fn check_question(player: &mut Player) {
     let text = plain(&runner.fill(&runner.task().text, &runner.facts()));
     parts.extend(text.iter().filter_map(|row| row.split(" | ").next()).map(String::from));
 
-    let has_picture = !player.page().cached_layout.as_ref().unwrap().layout.stages.is_empty();
+    let has_picture = !player.page().cached_layout.as_ref().unwrap().layout.diagrams.is_empty();
     if let Some(quote) = runner.lesson().quote(runner.position().task).filter(|_| has_picture) {
         let rows = quote.excerpt.rows(runner.language, NORMAL.0).into_iter().map(|(_, row)| row);
         parts.extend(rows.filter(|row| !row.trim_start().starts_with('#')));
@@ -60,7 +60,7 @@ fn check_selection(player: &mut Player) {
     if !page.awaits_action() {
         return;
     }
-    let in_flight: BTreeSet<u64> = page.diagram.notes.iter().map(|message| message.id).collect();
+    let in_flight: BTreeSet<u64> = page.diagram.messages.iter().map(|message| message.id).collect();
     let chosen = page.message;
 
     if let Some(selected) = page.selected_message() {

@@ -3,7 +3,7 @@
 use super::{
     JUMP, all_tasks, ask, ask_for_offer, endings, for_seeds, has_credit, stage, stray_position, window,
 };
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open};
@@ -75,20 +75,20 @@ fn names_move(app: &App, seen: &str, event: &Event, before: &Facts) -> bool {
 
     match event {
         Event::Deliver(id) | Event::Drop(id) => {
-            let flight = before.messages.iter().find(|flight| flight.letter.id() == *id);
+            let flight = before.messages.iter().find(|flight| flight.message.id() == *id);
             let phrases: &[&str] = if matches!(event, Event::Drop(_)) {
                 &["way.drop"]
             } else {
                 &["way.deliver", "way.deliver-own"]
             };
             let is_named = flight.is_some_and(|flight| {
-                phrases.iter().any(|key| says(key, flight.letter.to().name(), flight.letter.from().name()))
+                phrases.iter().any(|key| says(key, flight.message.to().name(), flight.message.from().name()))
             });
             is_named || says("mission.offer-arrivals", "", "")
         }
         Event::Crash(node) => says("way.crash", node.name(), ""),
         Event::Restart(node) => says("way.restart", node.name(), ""),
-        Event::Fire(node, ..) => {
+        Event::Timeout(node, ..) => {
             says("way.time-out", node.name(), "") || says("way.heartbeat", node.name(), "")
         }
         Event::Request(node, value) => {
@@ -139,7 +139,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
 }
 
 /// Accepts an offer and takes it back, so that the played move may lie ahead. False if that move has reached an ending.
-fn take_back_played_move(app: &mut App, random: &mut Numbers) -> bool {
+fn take_back_played_move(app: &mut App, random: &mut Rng) -> bool {
     let (step, endings_before) = (lab(app).facts.step, endings(app));
     if ask_for_offer(app) == JUMP {
         return true;
@@ -153,7 +153,7 @@ fn take_back_played_move(app: &mut App, random: &mut Numbers) -> bool {
 }
 
 fn win_from_stray_position(task: &str, seed: u64) {
-    let mut random = Numbers(seed);
+    let mut random = Rng(seed);
     loop {
         let folder = tempfile::tempdir().unwrap();
         let Some((mut app, mut keys)) = stray_position(folder.path(), task, &mut random) else { continue };
@@ -219,7 +219,7 @@ fn from_the_start_the_offers_have_the_faults_requests_and_timeouts_of_the_soluti
     for task in all_tasks() {
         let mut app = open(task, Language::En);
         let runner = &app.screens.lesson().unwrap().runner;
-        let solution = runner.task().lines().map(|command| command.line.to_string());
+        let solution = runner.task().commands().map(|command| command.command.to_string());
         let solution: BTreeSet<String> = solution.filter(is_intervention).collect();
 
         let moves = follow_by_hand(&mut app, Patience::UntilAllArrive, task);
@@ -277,7 +277,7 @@ fn a_move_without_a_key_is_offered_as_a_command() {
     let source = source.replace(r#""cut n1 | n2,n3""#, single_cuts);
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
-    update::open(&mut app, Arc::new(Lesson::read(source.as_bytes()).unwrap()), None).unwrap();
+    update::open(&mut app, Arc::new(Lesson::parse(source.as_bytes()).unwrap()), None).unwrap();
     press(&mut app, "space");
 
     ask_for_offer(&mut app);

@@ -5,7 +5,7 @@ use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::course::lesson::NORMAL;
 use crate::screen::course::missions::{assert_shows, open};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, screen, words};
+use crate::screen::harness::{App, screen, screen_prose};
 use synod::i18n::Language;
 use synod::progress::record::Progress;
 
@@ -20,7 +20,7 @@ const VANISHES: &str = "d d 1 k →*3 c enter →*3";
 fn after(task: &str, parts: &[&str]) -> (String, bool) {
     let folder = tempfile::tempdir().unwrap();
     let mut app = play_parts(folder.path(), task, parts);
-    (words(&mut app, NORMAL), has_credit(&app, task))
+    (screen_prose(&mut app, NORMAL), has_credit(&app, task))
 }
 
 #[track_caller]
@@ -81,7 +81,7 @@ fn the_page_of_a_reopened_played_win_says_so_and_starts_afresh() {
 
     let mut app = window(folder.path(), "one-down");
     press(&mut app, "esc ←");
-    let page = words(&mut app, NORMAL);
+    let page = screen_prose(&mut app, NORMAL);
     assert!(app.screens.lab().is_none() && page.contains("no credit") && page.contains("afresh"), "{page}");
     assert_shows(&mut app, "R", "Goal 1/3");
 }
@@ -93,11 +93,11 @@ fn a_tiny_screen_shows_a_hint_and_the_loss_of_the_credit() {
     press(&mut app, "esc");
     screen(&mut app, TINY);
     press(&mut app, "H");
-    assert!(words(&mut app, TINY).contains("Any of the three"), "{}", screen(&mut app, TINY));
+    assert!(screen_prose(&mut app, TINY).contains("Any of the three"), "{}", screen(&mut app, TINY));
 
     let folder = tempfile::tempdir().unwrap();
     let mut app = play_parts(folder.path(), "one-down", &[ACCEPT]);
-    assert!(words(&mut app, TINY).contains(PLAYED_MOVE), "{}", screen(&mut app, TINY));
+    assert!(screen_prose(&mut app, TINY).contains(PLAYED_MOVE), "{}", screen(&mut app, TINY));
 }
 
 #[test]
@@ -176,7 +176,8 @@ fn the_warning_about_unsaved_progress_hides_no_hint_and_no_win() {
     assert_shows_both(&mut mission, &format!("3 k {REST}"), "Solved!");
 
     let cable = synod::lesson::lesson("one-decides").unwrap().task("cable").unwrap();
-    let mut exercise = App(crate::screen::course::lesson::learn("one-decides", cable, "", Language::En));
+    let mut exercise =
+        App(crate::screen::course::lesson::lesson_after("one-decides", cable, "", Language::En));
     exercise.store = mission.store.take();
     assert_shows_both(&mut exercise, "3 x t", "Solved!");
 }

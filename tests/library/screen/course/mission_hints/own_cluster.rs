@@ -15,7 +15,7 @@ fn assert_no_timeout_before_first_write(app: &mut App, place: &str) {
     while !holds(app, "told|length > 0") {
         assert_eq!(ask_for_offer(app), MOVE, "{place}");
         press_without_frames(app, "enter");
-        assert!(!matches!(last_event(app), Event::Fire(..)), "{place}: {}", last_event(app));
+        assert!(!matches!(last_event(app), Event::Timeout(..)), "{place}: {}", last_event(app));
     }
 }
 
@@ -86,7 +86,7 @@ fn the_keys_of_the_duels_hint_work_after_the_first_proposal() {
         let mut app = open("duel", language);
         assert_shows(&mut app, "→*4 u H H", first_key);
         press(&mut app, "R 3 c enter → →");
-        assert!(app.screens.lesson().unwrap().runner.aims()[0].1, "{}", screen(&mut app, NORMAL));
+        assert!(app.screens.lesson().unwrap().runner.conditions()[0].1, "{}", screen(&mut app, NORMAL));
     }
 }
 
@@ -97,7 +97,7 @@ fn a_written_hint_selects_a_node_only_in_a_sentence_that_plain_text_leaves_out()
         for (language, verb) in [(Language::En, "select "), (Language::Zh, "选中")] {
             let app = open(task, language);
             for block in app.screens.lesson().unwrap().runner.every_hint().into_iter().flatten() {
-                let spans = block.spans.iter().map(|span| if span.style.key { "⌨" } else { &span.words });
+                let spans = block.spans.iter().map(|span| if span.style.key { "⌨" } else { &span.text });
                 let hint = spans.collect::<String>().to_lowercase();
 
                 let mut sentences = hint.split(['.', '。']);

@@ -1,12 +1,12 @@
 //! A reload of the web page returns to the learner's step in a mission or an exercise.
 
 use super::{ACCEPT, all_tasks, for_seeds, has_credit, play_parts, stage, stray_position, window};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::app::browser::home;
 use crate::screen::course::missions::{is_solved, solutions};
 use crate::screen::driver::{parse, press, send};
-use crate::screen::harness::{App, lab, words};
+use crate::screen::harness::{App, lab, screen_prose};
 use synod::tui::app::reload::ReloadNote;
 use synod::tui::app::{State, address};
 
@@ -17,14 +17,14 @@ fn reload(closed: &State, opened: &mut State) {
 
 fn position(app: &App) -> String {
     let goals: Vec<bool> =
-        app.screens.lesson().unwrap().runner.aims().iter().map(|(_, is_met)| *is_met).collect();
+        app.screens.lesson().unwrap().runner.conditions().iter().map(|(_, is_met)| *is_met).collect();
     let facts = &lab(app).facts;
     format!("step {}, {goals:?}, {:?}, {:?}", facts.step, stage(app), facts.nodes)
 }
 
 fn reload_at_stray_position(task: &str, seed: u64) {
     let folder = tempfile::tempdir().unwrap();
-    let Some((closed, keys)) = stray_position(folder.path(), task, &mut Numbers(seed)) else { return };
+    let Some((closed, keys)) = stray_position(folder.path(), task, &mut Rng(seed)) else { return };
     let mut opened = window(folder.path(), task);
     reload(&closed, &mut opened);
     assert_eq!(position(&opened), position(&closed), "{task}, seed {seed}: {keys}");
@@ -57,14 +57,15 @@ fn a_played_move_still_counts_after_a_reload() {
     let closed = play_parts(folder.path(), "mid-write", &["1 k u", ACCEPT]);
     let mut opened = window(folder.path(), "mid-write");
     reload(&closed, &mut opened);
-    assert!(words(&mut opened, (80, 24)).contains("synod played a move"));
+    assert!(screen_prose(&mut opened, (80, 24)).contains("synod played a move"));
 }
 
 #[test]
 fn a_reload_keeps_the_moves_of_an_exercise() {
     let folder = tempfile::tempdir().unwrap();
-    let moves =
-        |state: &State| state.screens.lesson().unwrap().runner.turn().map(|turn| turn.attempt.events());
+    let moves = |state: &State| {
+        state.screens.lesson().unwrap().runner.learner_run().map(|turn| turn.attempt.events())
+    };
     let mut closed = home(&folder);
     address::open(&mut closed, "one-server");
     while moves(&closed).is_none() {

@@ -7,7 +7,7 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::style::Color;
 use synod::model::overview::{Grid, Observation};
 use synod::model::{NodeSet, UiText};
-use synod::tui::action::{Action, UiCommand};
+use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::lab::overlay::Overlay;
@@ -96,7 +96,7 @@ fn remarks_belong_to_their_columns(picture: &Picture<'_>) -> Verdict {
     let last_shown = columns().rfind(|column| has_heading(picture, &headings, column.position))?;
 
     let text_before = |observation: &Observation| {
-        let UiText { key, values } = &observation.text;
+        let UiText { key, arguments: values } = &observation.text;
         let keys = [key.to_string(), format!("{key}-short")];
         let forms =
             keys.iter().filter(|key| picture.catalog.has(key)).map(|key| picture.catalog.fill(key, values));
@@ -122,7 +122,7 @@ fn pointers_have_remarks(picture: &Picture<'_>) -> Verdict {
 
 fn ballots_name_their_acceptors(picture: &Picture<'_>) -> Verdict {
     let logs = picture.layout.logs;
-    let has_bands = picture.lab.facts.profile.purpose.one && table_rows(picture).is_none();
+    let has_bands = picture.lab.facts.profile.liveness.is_single_decree && table_rows(picture).is_none();
     let is_framed = has_frames(picture.buffer.area) && !logs.is_empty() && logs != picture.layout.table;
     if !has_bands || !is_framed || picture.lanes().is_empty() || !picture.layout.panel.is_empty() {
         return None;
@@ -229,7 +229,7 @@ fn labels_adjoin_their_arrows(picture: &Picture<'_>) -> Verdict {
     let lanes = picture.lanes();
     let last_card = picture.cards.last().filter(|_| !lanes.is_empty())?;
     let is_message = |click: &Option<UiCommand>| {
-        matches!(click, Some(UiCommand::Action(Action::Select(_, Some(Target::Message(_))))))
+        matches!(click, Some(UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(_))))))
     };
     let messages = picture.app.hit_map.regions.iter().filter(|(_, click)| is_message(click));
 

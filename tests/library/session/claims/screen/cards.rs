@@ -9,7 +9,7 @@ use synod::model::{Datum, NodeFacts, UiText, labels};
 pub fn texts(overview: &Overview) -> Vec<UiText> {
     let mut texts = overview.summary.clone();
     for row in &overview.table.rows {
-        let lines = row.body.iter().map(|line| line.text.clone());
+        let lines = row.card_lines.iter().map(|line| line.text.clone());
         texts.extend(lines.chain([row.role.clone()]).map(|text| text.with("card", row.id)));
     }
     texts
@@ -73,12 +73,12 @@ fn line(name: &str) -> Option<Check> {
         "no-value" => |claim| field(card(claim), "accepted_ballot") == Datum::Nothing,
         "ballot" | "no-ballot" => |claim| own_ballot(card(claim)) == claim.value("ballot"),
         "wants" => |claim| {
-            let mut requests = claim.now().clients.newest().filter(|(_, it)| it.node == card(claim).id);
+            let mut requests = claim.now().clients.newest_first().filter(|(_, it)| it.node == card(claim).id);
             requests.any(|(_, it)| *it.command == claim.value("value").to_string())
         },
         "proposes" => |claim| {
             claim.raw.sent().any(|it| {
-                it.kind().line == "propose"
+                it.kind().script_name == "propose"
                     && it.field("ballot") == Some(own_ballot(card(claim)))
                     && it.field("value") == Some(claim.value("value"))
             })
@@ -111,7 +111,7 @@ fn role(key: &str) -> Option<Check> {
             !claim.raw.those(|node| leads(node) && own_ballot(node) == claim.value("ballot")).is_empty()
         },
         _ if key.starts_with("word.") || key.starts_with("role.") => {
-            |claim| card(claim).up && card(claim).status.word == claim.text.key
+            |claim| card(claim).up && card(claim).status.role_key == claim.text.key
         }
         _ => return None,
     })
@@ -122,7 +122,7 @@ fn card(claim: Claim<'_>) -> &NodeFacts {
 }
 
 fn shows(claim: Claim<'_>, name: &str) -> bool {
-    labels::command(&field(card(claim), name).to_string()) == claim.value("value").to_string()
+    labels::short_command(&field(card(claim), name).to_string()) == claim.value("value").to_string()
 }
 
 fn highest_term(claim: Claim<'_>) -> u64 {

@@ -2,8 +2,8 @@
 
 use super::raw::Raw;
 use crate::screen::picture::overview::argument;
-use synod::model::overview::Round;
-use synod::model::{Answer, Datum, Event, NodeId, Request, UiText};
+use synod::model::overview::TrackedRound;
+use synod::model::{Datum, Event, NodeId, Request, RequestStatus, UiText};
 
 /// The screen looks only at the latest requests.
 const RECENT_REQUESTS: usize = 8;
@@ -15,17 +15,20 @@ pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> boo
         return has_retries(raw);
     }
 
-    match (&request.answer, &*text.key) {
-        (Answer::Nothing, "fate.waiting") => raw.node(node).up,
-        (Answer::Nothing | Answer::Unknown, "fate.no-reply") => true,
-        (Answer::Told(reply), "fate.confirmed") => {
-            request.mode.is_none() && reply.done.command == request.command
+    match (&request.status, &*text.key) {
+        (RequestStatus::Pending, "fate.waiting") => raw.node(node).up,
+        (RequestStatus::Pending | RequestStatus::Unknown, "fate.no-reply") => true,
+        (RequestStatus::Acknowledged(reply), "fate.confirmed") => {
+            request.read_mode.is_none() && reply.result.command == request.command
         }
-        (Answer::Told(reply), "fate.got-other") => argument(text, "value").to_string() == *reply.done.command,
-        (Answer::Told(reply), "clients.got" | "clients.got-stale") => {
-            argument(text, "value") == reply.done.held && request.stale == (text.key == "clients.got-stale")
+        (RequestStatus::Acknowledged(reply), "fate.got-other") => {
+            argument(text, "value").to_string() == *reply.result.command
         }
-        (Answer::Refused(_), key) => {
+        (RequestStatus::Acknowledged(reply), "clients.got" | "clients.got-stale") => {
+            argument(text, "value") == reply.result.value
+                && request.is_stale_read == (text.key == "clients.got-stale")
+        }
+        (RequestStatus::Refused(_), key) => {
             !key.starts_with("fate.")
                 && (is_just_asked(node, raw) || has_retries(raw) || was_taken(request, raw))
         }
@@ -41,18 +44,19 @@ pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
         return None;
     }
 
-    let recent = raw.now.clients.newest().take(RECENT_REQUESTS);
+    let recent = raw.now.clients.newest_first().take(RECENT_REQUESTS);
     let taken = recent.filter(|(_, it)| was_taken(it, raw));
     let (age, (index, request)) = taken.enumerate().find(|(_, (_, it))| it.node == node)?;
-    let (_, last) = raw.now.clients.newest().find(|(_, it)| it.node == node)?;
-    if request.reply().is_some_and(|reply| reply.when.step < last.asked.step) {
+    let (_, last) = raw.now.clients.newest_first().find(|(_, it)| it.node == node)?;
+    if request.reply().is_some_and(|reply| reply.received_at.step < last.made_at.step) {
         return None;
     }
-    (age == 0 || matches!(request.answer, Answer::Nothing | Answer::Unknown)).then_some(index + 1)
+    (age == 0 || matches!(request.status, RequestStatus::Pending | RequestStatus::Unknown))
+        .then_some(index + 1)
 }
 
 /// Whether a round is about the request with this number.
-pub fn is_tracked(number: u64, round: Option<&Round>, raw: &Raw) -> bool {
+pub fn is_tracked(number: u64, round: Option<&TrackedRound>, raw: &Raw) -> bool {
     let request = raw.now.clients.get(number - 1).unwrap();
     let is_subject = |(name, value): &(&str, Datum)| match *name {
         "index" => *value == request.ticket.index.into(),
@@ -60,21 +64,23 @@ pub fn is_tracked(number: u64, round: Option<&Round>, raw: &Raw) -> bool {
         "value" => [&*request.command, "null"].contains(&&*value.to_string()),
         _ => false,
     };
-    round.is_some_and(|round| round.node == Some(request.node) && round.title.values.iter().any(is_subject))
+    round.is_some_and(|round| {
+        round.owner == Some(request.node) && round.title.arguments.iter().any(is_subject)
+    })
 }
 
 /// Whether a request was not rejected in the step in which it was made.
 fn was_taken(request: &Request, raw: &Raw) -> bool {
-    !raw.rejections.contains(&request.asked.step)
+    !raw.rejections.contains(&request.made_at.step)
 }
 
 fn has_retries(raw: &Raw) -> bool {
-    raw.steps.iter().any(|step| matches!(step.event, Event::Again(..)))
+    raw.steps.iter().any(|step| matches!(step.event, Event::Retry(..)))
 }
 
 fn is_just_asked(node: NodeId, raw: &Raw) -> bool {
     raw.steps.last().is_some_and(|step| {
-        matches!(step.event, Event::Request(..) | Event::Read(..) | Event::Again(..))
+        matches!(step.event, Event::Request(..) | Event::Read(..) | Event::Retry(..))
             && step.event.node() == Some(node)
     })
 }

@@ -44,7 +44,7 @@ fn reaches(message: &dyn AnyEnvelope, name: &str, least: u64) -> bool {
 
 pub fn is_refusal(message: &dyn AnyEnvelope) -> bool {
     let is_false = |name| has(message, name, &Datum::Flag(false));
-    ["refuse", "no"].contains(&message.kind().line) || is_false("vote_granted") || is_false("success")
+    ["refuse", "no"].contains(&message.kind().script_name) || is_false("vote_granted") || is_false("success")
 }
 
 /// The ballot of a round of Paxos or Multi-Paxos. A slot has that of its leader.
@@ -68,7 +68,8 @@ impl<'a> Exchange<'a> {
 
         let purpose = match round?.title.key.strip_prefix("tracker.")? {
             "election-of" if is_for_later_term => {
-                let request = raw.sent().rfind(|it| it.from() == owner.id && it.kind().line == "prevote")?;
+                let request =
+                    raw.sent().rfind(|it| it.from() == owner.id && it.kind().script_name == "prevote")?;
                 Purpose::PreVotes(request.field("question")?)
             }
             "election-of" => Purpose::Votes,
@@ -91,8 +92,10 @@ impl<'a> Exchange<'a> {
         let owner = claim.owner();
         let purpose = match claim.round?.phases[phase].key.strip_prefix("tracker.")? {
             "pre-vote" => {
-                let request =
-                    claim.raw.sent().rfind(|it| it.from() == owner.id && it.kind().line == "prevote")?;
+                let request = claim
+                    .raw
+                    .sent()
+                    .rfind(|it| it.from() == owner.id && it.kind().script_name == "prevote")?;
                 Purpose::PreVotes(request.field("question")?)
             }
             "votes" => Purpose::Votes,
@@ -121,7 +124,7 @@ impl<'a> Exchange<'a> {
     pub fn is_request(&self, message: &dyn AnyEnvelope) -> bool {
         let is_current = message.epoch() == self.owner.epoch;
         message.from() == self.owner.id
-            && match (&self.purpose, message.kind().line) {
+            && match (&self.purpose, message.kind().script_name) {
                 (Purpose::PreVotes(number), "prevote") => has(message, "question", number),
                 (Purpose::Votes, "vote") => is_current,
                 (Purpose::Copies(index), "append") => {
@@ -149,7 +152,7 @@ impl<'a> Exchange<'a> {
         let is_current = message.epoch() == self.owner.epoch;
         message.to() == self.owner.id
             && !is_refusal(message)
-            && match (&self.purpose, message.kind().line) {
+            && match (&self.purpose, message.kind().script_name) {
                 (Purpose::PreVotes(number), "prevote-reply") => has(message, "question", number),
                 (Purpose::Votes, "vote-reply") => is_current,
                 (Purpose::Copies(index), "append-reply") => {
@@ -201,7 +204,7 @@ impl<'a> Exchange<'a> {
     pub fn needed(&self, voters: NodeSet) -> usize {
         let Raw { now, .. } = self.raw;
         let acks_are =
-            |value| now.profile.choices.iter().any(|it| it.name == "ack" && now.config.is(it, value));
+            |value| now.profile.options.iter().any(|it| it.name == "ack" && now.config.option_is(it, value));
         match self.purpose {
             Purpose::Acks(_) if acks_are("none") => 0,
             Purpose::Acks(_) if acks_are("majority") => now.nodes.len() / 2,
@@ -212,7 +215,7 @@ impl<'a> Exchange<'a> {
 
     /// Whether a text has the owner's own count.
     pub fn is_counted_by(&self, claim: Claim<'_>) -> bool {
-        let have = |voters| self.counted().among(voters).len();
+        let have = |voters| self.counted().intersection(voters).len();
         match self.voters()[..] {
             [voters] => claim.is("have", have(voters)) && claim.is("needed", self.needed(voters)),
             [old, new] => {
@@ -231,7 +234,7 @@ fn purpose_of_ballot(claim: Claim<'_>) -> Purpose {
     let proposer = field(claim.owner(), "proposer");
     let phase = part(&proposer, "phase").to_string();
 
-    let is_decided = matches!(slot, Datum::Number(slot) if claim.owner().is_final(slot));
+    let is_decided = matches!(slot, Datum::Number(slot) if claim.owner().knows_committed(slot));
     if part(&proposer, "ballot") != ballot || phase == "done" || is_decided {
         Purpose::Decision { slot }
     } else if phase == "prepare" {

@@ -6,7 +6,7 @@ use super::raw::{
 };
 use super::table::is_old_entry_committed;
 use super::{Check, Claim};
-use synod::model::{Answer, Event, UiText};
+use synod::model::{Event, RequestStatus, UiText};
 
 /// A hint's premise and its offers, in the order of its text.
 type Row = (Check, &'static [Offer]);
@@ -58,11 +58,14 @@ fn experiment(name: &str) -> Option<Row> {
         ),
         "restart-proposer" => (|claim| claim.node("node").field("decided").unwrap().is_truthy(), &[Kill]),
         "playing" | "kill-node" | "kill-acceptor" => (|claim| claim.node("node").up, &[Kill]),
-        "compete" => {
-            (|claim| claim.now().clients.newest().all(|(_, it)| it.node != claim.node("node").id), &[Request])
-        }
+        "compete" => (
+            |claim| claim.now().clients.newest_first().all(|(_, it)| it.node != claim.node("node").id),
+            &[Request],
+        ),
         "successor" => (
-            |claim| claim.now().clients.newest().next().is_some_and(|(_, it)| !claim.raw.node(it.node).up),
+            |claim| {
+                claim.now().clients.newest_first().next().is_some_and(|(_, it)| !claim.raw.node(it.node).up)
+            },
             &[Request],
         ),
         "election" => (|claim| claim.now().leaders().count() == 0 && has_majority(claim.now()), &[]),
@@ -86,7 +89,7 @@ fn partition(name: &str) -> Option<Row> {
         }
         "heal" => (|claim| leads_to_majority(claim, &Event::Heal(None)), &[Heal]),
         "cut" => (|claim| has_cuts(claim.now()), &[Heal]),
-        "slow" => (|claim| !claim.now().slow.is_empty(), &[Advance, Heal]),
+        "slow" => (|claim| !claim.now().slow_links.is_empty(), &[Advance, Heal]),
         "minority" => (|claim| leads(claim.node("node")) && !reaches_majority(claim), &[Request, Heal]),
         "majority" => (|claim| leads(claim.node("node")) && reaches_majority(claim), &[Request, Heal]),
         "minority-alone" => (|claim| has_waiting_client(claim) && has_majority(claim.now()), &[]),
@@ -114,7 +117,7 @@ fn history(name: &str) -> Option<Row> {
         "replay-later" | "stepped-back-later" => (phrase_holds, &[Advance]),
         "script-end" | "claim-end" => (NO_PREMISE, &[]),
         "watch-failure" | "injected" | "remove-bug" | "correct" | "correct-or-return"
-        | "correct-or-leave" => (|claim| !claim.now().broken.is_empty(), &[]),
+        | "correct-or-leave" => (|claim| !claim.now().injected_bugs.is_empty(), &[]),
         "bug-acts" => (has_bug_acted_here, &[]),
         "watched" | "watched-return" | "watched-leave" => (NO_PREMISE, &[]),
         _ => return None,
@@ -125,15 +128,15 @@ fn idle(name: &str) -> Option<Row> {
     Some(match name {
         "idle" => (phrase_holds, &[Request]),
         "idle-restart" => (phrase_holds, &[Restart]),
-        "idle-injected" => (|claim| phrase_holds(claim) && !claim.now().broken.is_empty(), &[]),
+        "idle-injected" => (|claim| phrase_holds(claim) && !claim.now().injected_bugs.is_empty(), &[]),
         "over" => (phrase_holds, &[]),
-        "violated" => (|claim| !claim.now().ledger.violations.is_empty(), &[]),
+        "violated" => (|claim| !claim.now().safety.violations.is_empty(), &[]),
         "idle-surplus" => (has_surplus, &[Request]),
         "idle-earlier-term" => (|claim| is_old_entry_committed(claim) == Some(false), &[Request]),
         "idle-unknown-commit" => (
             |claim| {
                 is_old_entry_committed(claim) == Some(true)
-                    && !claim.node("node").is_final(claim.number("index"))
+                    && !claim.node("node").knows_committed(claim.number("index"))
             },
             &[Request],
         ),
@@ -149,7 +152,7 @@ fn phrase(key: &str) -> Option<Check> {
         "hint.replays-crash" => |claim| next_action(claim) == Some(&Event::Crash(claim.node("node").id)),
         "hint.replays-restart" => |claim| next_action(claim) == Some(&Event::Restart(claim.node("node").id)),
         "hint.replays-request" => |claim| {
-            matches!(next_action(claim), Some(Event::Request(..) | Event::Read(..) | Event::Again(..)))
+            matches!(next_action(claim), Some(Event::Request(..) | Event::Read(..) | Event::Retry(..)))
         },
         "hint.replays-cut" => |claim| matches!(next_action(claim), Some(Event::Cut(_) | Event::Partition(_))),
         "hint.replays-heal" => |claim| matches!(next_action(claim), Some(Event::Heal(_))),
@@ -165,7 +168,7 @@ fn phrase_holds(claim: Claim<'_>) -> bool {
 
 /// Whether no message or timer is due.
 fn is_still(claim: Claim<'_>) -> bool {
-    claim.raw.cluster.next().is_none()
+    claim.raw.cluster.next_event().is_none()
 }
 
 /// Whether waiting for a while changes no node's role, term or log, and answers no client.
@@ -174,10 +177,12 @@ fn stays_the_same(claim: Claim<'_>) -> bool {
 
     let mut cluster = claim.raw.cluster.fork();
     (0..STEPS).all(|_| {
-        let Some((event, time)) = cluster.next() else { return true };
+        let Some((event, time)) = cluster.next_event() else { return true };
         let step = cluster.apply(&event, time).unwrap();
-        step.told.is_empty()
-            && step.change.is_none_or(|(old, new)| old.status == new.status && old.log() == new.log())
+        step.acknowledged.is_empty()
+            && step
+                .before_and_after
+                .is_none_or(|(old, new)| old.status == new.status && old.log() == new.log())
     })
 }
 
@@ -193,24 +198,24 @@ fn reaches_majority(claim: Claim<'_>) -> bool {
 }
 
 fn has_waiting_client(claim: Claim<'_>) -> bool {
-    let mut requests = claim.now().clients.newest();
-    requests.any(|(_, it)| it.node == claim.node("node").id && matches!(it.answer, Answer::Nothing))
+    let mut requests = claim.now().clients.newest_first();
+    requests.any(|(_, it)| it.node == claim.node("node").id && matches!(it.status, RequestStatus::Pending))
 }
 
 fn has_left_messages(claim: Claim<'_>) -> bool {
     let node = claim.node("node");
     let left =
-        claim.now().messages.iter().filter(|it| it.letter.from() == node.id && it.letter.to() != node.id);
+        claim.now().messages.iter().filter(|it| it.message.from() == node.id && it.message.to() != node.id);
     !node.up && claim.is("count", left.count())
 }
 
 fn has_late_promise(claim: Claim<'_>) -> bool {
-    let Some(promise) = claim.raw.steps.last().and_then(|step| step.letter.as_ref()) else { return false };
+    let Some(promise) = claim.raw.steps.last().and_then(|step| step.message.as_ref()) else { return false };
     let has_proposed = claim
         .raw
         .sent()
-        .any(|it| it.kind().line == "propose" && it.field("ballot") == promise.field("ballot"));
-    promise.kind().line == "promise" && promise.from() == claim.node("node").id && has_proposed
+        .any(|it| it.kind().script_name == "propose" && it.field("ballot") == promise.field("ballot"));
+    promise.kind().script_name == "promise" && promise.from() == claim.node("node").id && has_proposed
 }
 
 fn has_surplus(claim: Claim<'_>) -> bool {
@@ -224,12 +229,12 @@ fn next_action(claim: Claim<'_>) -> Option<&Event> {
         .raw
         .ahead
         .iter()
-        .find(|event| !matches!(event, Event::Deliver(_) | Event::Drop(_) | Event::Fire(..)))
+        .find(|event| !matches!(event, Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..)))
 }
 
 fn has_bug_acted(claim: Claim<'_>) -> bool {
     let step = &claim.raw.steps[claim.number("step") as usize - 1];
-    step.reasons.iter().any(|reason| reason.broken.is_some())
+    step.reasons.iter().any(|reason| reason.bug.is_some())
 }
 
 fn has_bug_acted_here(claim: Claim<'_>) -> bool {

@@ -11,7 +11,7 @@ pub fn texts(grid: &Grid) -> Vec<UiText> {
     let in_context = |observation: &Observation| {
         let column = grid.columns.iter().find(|column| Some(column.position) == observation.position);
         let text = observation.text.clone().with("names", observation.nodes);
-        match column.and_then(|column| column.band.as_ref()) {
+        match column.and_then(|column| column.ballot_summary.as_ref()) {
             Some(band) => text.with("ballot", band.ballot),
             None => text.with("index", observation.position),
         }
@@ -26,9 +26,9 @@ pub fn texts(grid: &Grid) -> Vec<UiText> {
     texts.extend(general);
 
     for column in &grid.columns {
-        let Some(band) = &column.band else { continue };
+        let Some(band) = &column.ballot_summary else { continue };
         texts.extend(band.outcome.iter().map(in_context));
-        texts.extend(band.aim.clone().map(|aim| aim.with("ballot", band.ballot)));
+        texts.extend(band.value.clone().map(|aim| aim.with("ballot", band.ballot)));
         for (number, tile) in (1..).zip(&column.tiles) {
             let node = synod::model::NodeId::new(number);
             texts.extend(
@@ -51,7 +51,7 @@ fn is_committed(claim: Claim<'_>) -> bool {
 }
 
 fn is_unknown(claim: Claim<'_>) -> bool {
-    claim.raw.those(|node| node.up && node.is_final(claim.number("index"))).is_empty()
+    claim.raw.those(|node| node.up && node.knows_committed(claim.number("index"))).is_empty()
 }
 
 fn entry(name: &str) -> Option<Check> {
@@ -99,7 +99,8 @@ fn have_denied(claim: Claim<'_>, test: fn(LastEntry, LastEntry) -> bool) -> bool
         let mut denials = replies
             .filter(|it| it.epoch() == candidate.epoch && it.field("vote_granted") == Some(false.into()));
         denials.any(|denial| {
-            let (before, _) = claim.raw.steps[denial.step() as usize - 1].change.as_ref().unwrap();
+            let (before, _) =
+                claim.raw.steps[denial.sent_in_step() as usize - 1].before_and_after.as_ref().unwrap();
             test(LastEntry::of(before), LastEntry::of(candidate))
         })
     };
@@ -127,7 +128,10 @@ fn majorities(claim: Claim<'_>) -> Vec<(Datum, String, NodeSet)> {
 }
 
 fn sent_in<'a>(claim: Claim<'a>, kind: &'a str, ballot: Datum) -> impl Iterator<Item = &'a dyn AnyEnvelope> {
-    claim.raw.sent().filter(move |it| it.kind().line == kind && it.field("ballot").as_ref() == Some(&ballot))
+    claim
+        .raw
+        .sent()
+        .filter(move |it| it.kind().script_name == kind && it.field("ballot").as_ref() == Some(&ballot))
 }
 
 fn is_above(ballot: &Datum, other: &Datum) -> bool {
@@ -138,7 +142,7 @@ fn is_above(ballot: &Datum, other: &Datum) -> bool {
 /// a later ballot has received.
 fn are_in_both(claim: Claim<'_>) -> bool {
     let promised =
-        claim.raw.sent().filter(|it| it.kind().line == "promise").filter_map(|it| it.field("ballot"));
+        claim.raw.sent().filter(|it| it.kind().script_name == "promise").filter_map(|it| it.field("ballot"));
     let choices = majorities(claim);
     promised.filter(|later| [&Datum::Nothing, later].contains(&&claim.value("ballot"))).any(|later| {
         let promisers = counted_promises(claim, &later);
@@ -146,7 +150,7 @@ fn are_in_both(claim: Claim<'_>) -> bool {
             let is_named = [&Datum::Nothing, ballot].contains(&&claim.value("earlier"));
             is_named
                 && is_above(&later, ballot)
-                && claim.each(|node| promisers.among(*acceptors).contains(node.id))
+                && claim.each(|node| promisers.intersection(*acceptors).contains(node.id))
         };
         promisers.len() >= claim.now().config.quorum() && choices.iter().any(overlaps)
     })
@@ -155,7 +159,7 @@ fn are_in_both(claim: Claim<'_>) -> bool {
 fn counted_promises(claim: Claim<'_>, ballot: &Datum) -> NodeSet {
     let Datum::Ballot(own) = ballot else { return NodeSet::default() };
     let mut received: Vec<_> = claim.raw.remembered_by(own.proposer).collect();
-    received.retain(|it| it.kind().line == "promise" && it.field("ballot").as_ref() == Some(ballot));
+    received.retain(|it| it.kind().script_name == "promise" && it.field("ballot").as_ref() == Some(ballot));
 
     let mut counted = NodeSet::default();
     while counted.len() < claim.now().config.quorum()
@@ -189,7 +193,7 @@ fn choice(name: &str) -> Option<Check> {
         "behind-gap" => |claim| {
             claim.each(|node| {
                 let is_behind = field(node, "last_applied") == (claim.number("gap") - 1).into();
-                is_behind && node.is_final(claim.number("index"))
+                is_behind && node.knows_committed(claim.number("index"))
             })
         },
         _ => return None,
@@ -197,18 +201,18 @@ fn choice(name: &str) -> Option<Check> {
 }
 
 fn is_named(claim: Claim<'_>, command: &str) -> bool {
-    labels::command(command).starts_with(claim.value("name").to_string().trim_end_matches('…'))
+    labels::short_command(command).starts_with(claim.value("name").to_string().trim_end_matches('…'))
 }
 
 /// Whether a request with the claim's command has had a reply, and passes a test.
 fn was_confirmed(claim: Claim<'_>, test: impl Fn(&Request) -> bool) -> bool {
-    let mut requests = claim.now().clients.newest();
-    requests.any(|(_, it)| it.reply().is_some_and(|reply| is_named(claim, &reply.done.command)) && test(it))
+    let mut requests = claim.now().clients.newest_first();
+    requests.any(|(_, it)| it.reply().is_some_and(|reply| is_named(claim, &reply.result.command)) && test(it))
 }
 
 fn has_write(node: &NodeFacts, request: &Request) -> bool {
     match node.log().or_else(|| field(node, "writes").log().cloned()) {
-        Some(log) => request.is(log.entry(request.ticket.index)),
+        Some(log) => request.matches_entry(log.entry(request.ticket.index)),
         None => field(node, "transactions")
             .items()
             .unwrap()
@@ -220,17 +224,20 @@ fn loss(name: &str) -> Option<Check> {
     Some(match name {
         "lost" => |claim| was_confirmed(claim, |it| claim.raw.those(|node| has_write(node, it)).is_empty()),
         "missing" => |claim| was_confirmed(claim, |it| !has_write(claim.node("node"), it)),
-        "contradicted" => |claim| was_confirmed(claim, |_| !claim.now().ledger.violations.is_empty()),
+        "contradicted" => |claim| was_confirmed(claim, |_| !claim.now().safety.violations.is_empty()),
         // The tests of fates check that no run commits it.
         "vanished" => |claim| {
             let mut requests =
-                claim.now().clients.newest().filter(|(_, it)| it.node == claim.node("node").id);
+                claim.now().clients.newest_first().filter(|(_, it)| it.node == claim.node("node").id);
             requests.any(|(_, it)| is_named(claim, &it.command) && it.reply().is_none())
         },
         "stale-read" | "empty-read" => |claim| {
-            let mut stale =
-                claim.now().clients.newest().filter(|(_, it)| it.stale && it.node == claim.node("node").id);
-            stale.any(|(_, it)| it.reply().unwrap().done.held == claim.value("value"))
+            let mut stale = claim
+                .now()
+                .clients
+                .newest_first()
+                .filter(|(_, it)| it.is_stale_read && it.node == claim.node("node").id);
+            stale.any(|(_, it)| it.reply().unwrap().result.value == claim.value("value"))
         },
         _ => return None,
     })
@@ -258,7 +265,8 @@ fn is_outranked(claim: Claim<'_>) -> bool {
 fn is_wanted(claim: Claim<'_>) -> bool {
     let Datum::Ballot(ballot) = claim.value("ballot") else { return false };
     let is_current = part(&field(claim.raw.node(ballot.proposer), "proposer"), "ballot") == ballot.into();
-    is_current && claim.now().clients.newest().any(|(_, it)| *it.command == claim.value("wish").to_string())
+    is_current
+        && claim.now().clients.newest_first().any(|(_, it)| *it.command == claim.value("wish").to_string())
 }
 
 /// Whether each value was sent in a Propose, or was accepted in the initial state.
@@ -282,7 +290,7 @@ fn band(key: &str) -> Option<Check> {
         "table.rejected" => |claim| has_replied(claim, "refuse", |_| true),
         "table.rejected-value" => |claim| {
             has_replied(claim, "refuse", |reply| {
-                let request = claim.raw.steps[reply.step() as usize - 1].letter.as_ref();
+                let request = claim.raw.steps[reply.sent_in_step() as usize - 1].message.as_ref();
                 request.is_some_and(|it| it.field("value") == Some(claim.value("value")))
             })
         },

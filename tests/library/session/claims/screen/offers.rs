@@ -2,11 +2,11 @@
 
 use super::raw::{Raw, has_cuts};
 use super::{Audit, hints};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::screen::harness::lab;
 use crate::screen::picture::overview::argument;
 use synod::i18n::Language;
-use synod::model::{Answer, Datum, Event, NodeId, UiText};
+use synod::model::{Datum, Event, NodeId, RequestStatus, UiText};
 
 /// An action that a hint offers. Most are about the hint's node.
 #[derive(Clone, Copy, Debug)]
@@ -67,18 +67,19 @@ impl Offer {
             Offer::Heal => has_cuts(&before.now) && !has_cuts(&after.now),
             Offer::Switch => after.branch == argument(hint, "other").to_string(),
             Offer::DropLeft => {
-                after.now.messages.iter().all(|it| it.letter.from() != node || it.letter.to() == node)
+                after.now.messages.iter().all(|it| it.message.from() != node || it.message.to() == node)
             }
             Offer::Request => {
-                let newest = after.now.clients.newest().next().filter(|_| steps.len() == 1);
-                newest.is_some_and(|(_, it)| it.node == node && !matches!(it.answer, Answer::Refused(_)))
+                let newest = after.now.clients.newest_first().next().filter(|_| steps.len() == 1);
+                newest
+                    .is_some_and(|(_, it)| it.node == node && !matches!(it.status, RequestStatus::Refused(_)))
             }
         }
     }
 }
 
 impl Audit<'_> {
-    pub(super) fn follow_advice(&mut self, random: &mut Numbers) {
+    pub(super) fn follow_advice(&mut self, random: &mut Rng) {
         self.follow_offer(random.below(2));
     }
 

@@ -3,10 +3,10 @@
 use super::super::committed;
 use super::super::future::{self, Freedom};
 use crate::common::options;
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use synod::history::History;
-use synod::model::{Activity, Answer, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet};
-use synod::protocol::raft::terms;
+use synod::model::{Activity, AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet, RequestStatus};
+use synod::protocol::raft::raft_record;
 use synod::sim::{Simulation, Step};
 
 /// The run up to the current moment.
@@ -24,7 +24,7 @@ pub struct Raw {
 
 impl Raw {
     pub fn of(history: &History) -> Raw {
-        let mut cluster = history.start();
+        let mut cluster = history.initial_cluster();
         let start = cluster.facts();
         let moments = history.path(history.cursor()).into_iter().map(|id| history.moment(id).unwrap());
 
@@ -33,14 +33,18 @@ impl Raw {
         for moment in moments {
             let step = cluster.apply(&moment.event, moment.time).unwrap();
             let new_request =
-                cluster.clients().newest().next().filter(|(_, it)| it.asked.step == step.number);
-            if new_request.is_some_and(|(_, it)| matches!(it.answer, Answer::Refused(_))) {
+                cluster.clients().newest_first().next().filter(|(_, it)| it.made_at.step == step.number);
+            if new_request.is_some_and(|(_, it)| matches!(it.status, RequestStatus::Refused(_))) {
                 rejections.push(step.number);
             }
             steps.push(step);
         }
 
-        let ahead = history.ahead().into_iter().map(|id| history.moment(id).unwrap().event.clone()).collect();
+        let ahead = history
+            .future_moments()
+            .into_iter()
+            .map(|id| history.moment(id).unwrap().event.clone())
+            .collect();
         Raw {
             start,
             steps,
@@ -67,12 +71,13 @@ impl Raw {
     /// The messages that a node has received since its last crash.
     pub fn remembered_by(&self, node: NodeId) -> impl Iterator<Item = &dyn AnyEnvelope> {
         let since_crash = self.steps.iter().rev().take_while(move |step| step.event != Event::Crash(node));
-        since_crash.filter(move |step| step.node == Some(node)).filter_map(|step| step.letter.as_deref())
+        since_crash.filter(move |step| step.node == Some(node)).filter_map(|step| step.message.as_deref())
     }
 
     /// Every state that any node has been in.
     pub fn node_states(&self) -> impl Iterator<Item = &NodeFacts> {
-        let later = self.steps.iter().filter_map(|step| step.change.as_ref().map(|(_, after)| after));
+        let later =
+            self.steps.iter().filter_map(|step| step.before_and_after.as_ref().map(|(_, after)| after));
         self.start.nodes.iter().chain(later)
     }
 
@@ -104,8 +109,10 @@ impl Raw {
             steps.extend(future::apply(&mut *cluster, &event));
         }
 
-        while let Some(flight) = cluster.flights().into_iter().find(|flight| wanted(&*flight.letter)) {
-            let id = flight.letter.id();
+        while let Some(flight) =
+            cluster.messages_in_flight().into_iter().find(|flight| wanted(&*flight.message))
+        {
+            let id = flight.message.id();
             let event = if flight.held { Event::Release(id) } else { Event::Deliver(id) };
             steps.push(future::apply(&mut *cluster, &event).unwrap());
         }
@@ -130,10 +137,10 @@ impl Raw {
             return false;
         }
 
-        let committed = &terms(&self.now.ledger).committed;
-        let is_displaced = committed.common(&node.log().unwrap()) < committed.last_index();
+        let committed = &raft_record(&self.now.safety).longest_applied;
+        let is_displaced = committed.common_prefix_len(&node.log().unwrap()) < committed.last_index();
         is_displaced
-            || future::always(&*self.cluster, Freedom::Everything, &mut Numbers(index), |facts| {
+            || future::always(&*self.cluster, Freedom::Everything, &mut Rng(index), |facts| {
                 Some(!is_applied(node, index, facts))
             })
     }
@@ -176,16 +183,16 @@ pub fn last_index(node: &NodeFacts) -> u64 {
 
 /// The length of the prefix that two logs share.
 pub fn common(one: &NodeFacts, other: &NodeFacts) -> u64 {
-    one.log().unwrap().common(&other.log().unwrap())
+    one.log().unwrap().common_prefix_len(&other.log().unwrap())
 }
 
 /// Whether any node has applied the entry that this node has at an index.
 fn is_applied(node: &NodeFacts, index: u64, facts: &Facts) -> bool {
-    terms(&facts.ledger).committed.common(&node.log().unwrap()) >= index
+    raft_record(&facts.safety).longest_applied.common_prefix_len(&node.log().unwrap()) >= index
 }
 
 pub fn leads(node: &NodeFacts) -> bool {
-    node.status.doing == Activity::Leads
+    node.status.activity == Activity::Leading
 }
 
 pub fn is_running(node: &NodeFacts) -> bool {
@@ -193,7 +200,7 @@ pub fn is_running(node: &NodeFacts) -> bool {
 }
 
 pub fn is_cut(from: &NodeFacts, to: &NodeFacts, facts: &Facts) -> bool {
-    facts.cuts[from.id.index()].contains(to.id)
+    facts.cut_links[from.id.index()].contains(to.id)
 }
 
 /// Whether a request and its reply can both travel between two nodes.
@@ -202,7 +209,7 @@ pub fn are_connected(one: &NodeFacts, other: &NodeFacts, facts: &Facts) -> bool 
 }
 
 pub fn has_cuts(facts: &Facts) -> bool {
-    facts.cuts.iter().any(|cut| !cut.is_empty())
+    facts.cut_links.iter().any(|cut| !cut.is_empty())
 }
 
 /// The sets of voters of which a node needs a majority each.
@@ -226,7 +233,7 @@ pub fn is_majority(node: &NodeFacts, facts: &Facts, test: impl Fn(&NodeFacts) ->
 pub fn has_majority(facts: &Facts) -> bool {
     facts.nodes.iter().any(|node| {
         let is_voter = voter_sets(node, facts).iter().any(|voters| voters.contains(node.id));
-        let is_active = matches!(node.status.doing, Activity::Leads | Activity::Asks);
+        let is_active = matches!(node.status.activity, Activity::Leading | Activity::Campaigning);
         let end = |node: &NodeFacts| node.log().map(|log| (log.last_term(), log.last_index()));
         let has_newer_members =
             |other: &NodeFacts| end(other) > end(node) && voter_sets(other, facts) != voter_sets(node, facts);

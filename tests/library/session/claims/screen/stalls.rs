@@ -4,14 +4,14 @@ use super::exchange::{Exchange, is_refusal};
 use super::raw::{Raw, common, has_cuts, is_cut, last_index, leads, peer_number};
 use super::tracker::{self, has_write, state};
 use super::{Check, Claim};
-use synod::model::overview::{Round, RoundState};
+use synod::model::overview::{RoundState, TrackedRound};
 use synod::model::{AnyEnvelope, Event, NodeFacts, NodeSet, UiText};
 
 /// The name of the verdict on a notice as a whole.
 pub const COMPLETE: &str = "a stall names every missing voter";
 
 /// The verdict on each sentence of a notice, and on its completeness, by the round that it names.
-pub fn verdicts(notice: &[UiText], round: Option<&Round>, raw: &Raw) -> Vec<(String, Option<bool>)> {
+pub fn verdicts(notice: &[UiText], round: Option<&TrackedRound>, raw: &Raw) -> Vec<(String, Option<bool>)> {
     if notice.is_empty() {
         return Vec::new();
     }
@@ -60,7 +60,7 @@ enum Fate {
 /// The fates of the matching messages, the oldest first.
 fn fates(raw: &Raw, matches: impl Fn(&dyn AnyEnvelope) -> bool) -> Vec<Fate> {
     let fate = |message: &dyn AnyEnvelope| {
-        let copies = raw.now.messages.iter().filter(|flight| flight.letter.id() == message.id());
+        let copies = raw.now.messages.iter().filter(|flight| flight.message.id() == message.id());
         match copies.map(|flight| flight.held).min() {
             Some(false) => Fate::InFlight,
             Some(true) => Fate::Delayed,
@@ -90,7 +90,7 @@ fn responses(claim: Claim<'_>, test: fn(&Exchange<'_>, &[&dyn AnyEnvelope]) -> b
     let Some(exchange) = Exchange::of(claim) else { return false };
     claim.each(|node| {
         let mut own = claim.raw.steps.iter().filter(|step| step.node == Some(node.id));
-        let delivery = own.rfind(|step| step.letter.as_deref().is_some_and(|it| exchange.is_request(it)));
+        let delivery = own.rfind(|step| step.message.as_deref().is_some_and(|it| exchange.is_request(it)));
         delivery.is_some_and(|step| test(&exchange, &step.sent.iter().map(|it| &**it).collect::<Vec<_>>()))
     })
 }
@@ -145,8 +145,8 @@ fn fact(name: &str) -> Option<Check> {
         },
         "unreplicated" => |claim| {
             let mut own = claim.raw.steps.iter().filter(|step| step.node == Some(claim.node("node").id));
-            let has_answered =
-                own.any(|step| step.told.iter().any(|(_, index)| *index == Some(claim.number("index"))));
+            let has_answered = own
+                .any(|step| step.acknowledged.iter().any(|(_, index)| *index == Some(claim.number("index"))));
             has_answered && claim.each(|node| !has_write(claim, node))
         },
         "repairing" => |claim| {
@@ -155,7 +155,7 @@ fn fact(name: &str) -> Option<Check> {
         },
         "crashed" => |claim| !claim.node("node").up,
         "unfinished" => |claim| !tracker::is_done(claim),
-        "not-resent" => |claim| claim.raw.cluster.next().is_none(),
+        "not-resent" => |claim| claim.raw.cluster.next_event().is_none(),
         "propose-to-learn" | "select-propose-to-learn" => |claim| !tracker::knows(claim, claim.node("node")),
         "heal" | "wait-or-heal" => |claim| has_cuts(claim.now()),
         _ => return None,

@@ -6,16 +6,16 @@ use crate::common::options;
 use crate::screen::picture::overview::argument;
 use synod::model::overview::NodeTable;
 use synod::model::{AnyInFlight, Datum, NodeFacts, NodeSet, UiText};
-use synod::protocol::raft::terms;
+use synod::protocol::raft::raft_record;
 
 /// The remarks and totals of a table, with the arguments `node` for a row, and `index` or `ballot` for a column.
 pub fn texts(table: &NodeTable) -> Vec<UiText> {
     let mut texts = Vec::new();
     for row in &table.rows {
-        texts.extend(row.remark.first().map(|remark| remark.clone().with("node", row.id)));
+        texts.extend(row.remark_forms.first().map(|remark| remark.clone().with("node", row.id)));
     }
     for column in &table.grid.columns {
-        let Some((total, _)) = column.total.clone() else { continue };
+        let Some((total, _)) = column.footer.clone() else { continue };
         texts.push(
             total
                 .with("index", argument(&column.heading, "index"))
@@ -67,7 +67,7 @@ fn comparison(name: &str) -> Option<Check> {
         },
         "behind" => |claim| {
             compare(claim, |node, leader| {
-                leader.is_final(claim.number("index")) && !node.is_final(claim.number("index"))
+                leader.knows_committed(claim.number("index")) && !node.knows_committed(claim.number("index"))
             })
         },
         "no-member" => |claim| {
@@ -83,8 +83,8 @@ fn comparison(name: &str) -> Option<Check> {
 /// Applies a test to the message that a remark names. It must be delayed exactly if the remark says so.
 fn named_message(claim: Claim<'_>, test: impl Fn(&AnyInFlight) -> bool) -> bool {
     claim.now().messages.iter().any(|flight| {
-        let is_named = flight.letter.id().to_string() == claim.value("message").to_string();
-        let is_of_row = [flight.letter.from(), flight.letter.to()].contains(&claim.node("node").id);
+        let is_named = flight.message.id().to_string() == claim.value("message").to_string();
+        let is_of_row = [flight.message.from(), flight.message.to()].contains(&claim.node("node").id);
         is_named && is_of_row && flight.held == claim.text.key.contains("-held") && test(flight)
     })
 }
@@ -114,10 +114,10 @@ fn other_remark(key: &str) -> Option<Check> {
             leads(leader) && !super::raw::is_majority(leader, claim.now(), |node| !has_moved_on(node))
         },
         "table.reply-in-flight" | "table.earlier-reply" => |claim| {
-            claim.now().messages.iter().filter(|it| it.letter.from() == claim.node("node").id).any(|it| {
+            claim.now().messages.iter().filter(|it| it.message.from() == claim.node("node").id).any(|it| {
                 let is_of_ballot =
                     [Some(Datum::Nothing), it.field("ballot")].contains(&Some(claim.value("ballot")));
-                ["promise", "accepted", "refuse"].contains(&it.letter.kind().line) && is_of_ballot
+                ["promise", "accepted", "refuse"].contains(&it.message.kind().script_name) && is_of_ballot
             })
         },
         "table.not-counted" => |claim| {
@@ -134,16 +134,19 @@ fn total(name: &str) -> Option<Check> {
         "stored" => is_count_of_copies,
         "committed" => |claim| {
             let index = claim.number("index");
-            claim.now().nodes.iter().any(|node| node.is_final(index) || claim.raw.is_committed(node, index))
+            claim
+                .now()
+                .nodes
+                .iter()
+                .any(|node| node.knows_committed(index) || claim.raw.is_committed(node, index))
         },
         "committed-earlier" => |claim| is_old_entry_committed(claim) == Some(true),
         "old-term" => |claim| is_old_entry_committed(claim) == Some(false),
         "chosen" => tracker::is_chosen,
         "not-proposed" => |claim| {
-            !claim
-                .raw
-                .sent()
-                .any(|it| it.kind().line == "propose" && it.field("ballot") == Some(claim.value("ballot")))
+            !claim.raw.sent().any(|it| {
+                it.kind().script_name == "propose" && it.field("ballot") == Some(claim.value("ballot"))
+            })
         },
         "value-on" => |claim| claim.is("have", acceptors(claim).len()),
         "value-chosen" => |claim| {
@@ -162,7 +165,7 @@ fn is_count_of_copies(claim: Claim<'_>) -> bool {
     claim.now().nodes.iter().filter(|holder| entry(holder).is_some()).any(|holder| {
         let voters: NodeSet = voter_sets(holder, claim.now()).into_iter().flat_map(NodeSet::iter).collect();
         let copies = claim.raw.those(|node| entry(node) == entry(holder));
-        claim.is("have", copies.among(voters).len()) && claim.is("all", voters.len())
+        claim.is("have", copies.intersection(voters).len()) && claim.is("all", voters.len())
     })
 }
 
@@ -184,7 +187,7 @@ fn is_write_confirmed(claim: Claim<'_>) -> bool {
     let index = claim.number("index");
     let writes = field(claim.now().newest_leader().unwrap(), "writes");
     let write = writes.log().unwrap().entry(index);
-    let mut requests = claim.now().clients.newest();
-    terms(&claim.now().ledger).committed.entry(index) == write
-        || requests.any(|(_, it)| it.reply().is_some() && it.ticket.index == index && it.is(write))
+    let mut requests = claim.now().clients.newest_first();
+    raft_record(&claim.now().safety).longest_applied.entry(index) == write
+        || requests.any(|(_, it)| it.reply().is_some() && it.ticket.index == index && it.matches_entry(write))
 }

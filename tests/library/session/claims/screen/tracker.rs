@@ -5,27 +5,31 @@ use super::exchange::{Exchange, Purpose, ballot_of};
 use super::raw::{accepted, are_connected, field, is_cut, is_running, leads, part, peer_number};
 use super::{Check, Claim};
 use crate::common::options;
-use synod::model::overview::{Round, RoundState, SlotsState};
+use synod::model::overview::{ReplyBoxesState, RoundState, TrackedRound};
 use synod::model::{AnyEnvelope, Datum, Event, NodeFacts, NodeSet, UiText};
 
 /// Stands for the check mark after a completed round.
 pub const DONE: &str = "tracker.✓";
 
 /// What the tracker says about a round.
-pub fn texts(round: &Round) -> Vec<UiText> {
+pub fn texts(round: &TrackedRound) -> Vec<UiText> {
     let mut texts = Vec::new();
-    if let Some(count) = &round.count {
+    if let Some(count) = &round.quorum_progress {
         texts.push(count.text());
-        if let [quorum] = count.parts[..]
-            && quorum.coming > 0
+        if let [quorum] = count.quorums[..]
+            && quorum.in_flight > 0
         {
-            texts.push(UiText::plain("tracker.coming").with("kind", "…").with("coming", quorum.coming));
+            texts.push(UiText::plain("tracker.coming").with("kind", "…").with("coming", quorum.in_flight));
         }
     }
 
-    if let Some(slots) = &round.slots {
-        let key = if slots.state == SlotsState::Passed { "tracker.full-slots" } else { "tracker.slots" };
-        texts.push(UiText::plain(key).with("slots", format!("{slots:?}")));
+    if let Some(reply_boxes) = &round.reply_boxes {
+        let key = if reply_boxes.state == ReplyBoxesState::PhaseEnded {
+            "tracker.full-slots"
+        } else {
+            "tracker.slots"
+        };
+        texts.push(UiText::plain(key).with("slots", format!("{reply_boxes:?}")));
     }
 
     match &round.state {
@@ -49,7 +53,7 @@ pub fn check(key: &str) -> Option<Check> {
         "count-accepted" => is_count_of_acceptors,
         "count-bug" => |claim| {
             let is_paxos = claim.now().profile.name.ends_with("paxos");
-            !claim.now().broken.is_empty()
+            !claim.now().injected_bugs.is_empty()
                 && (is_known_count(claim) || is_paxos && is_count_of_acceptors(claim))
         },
         "count-know" => |claim| {
@@ -79,7 +83,8 @@ pub fn dead_end(name: &str) -> Option<Check> {
                 || part(&proposer, "phase").to_string() == "done";
             let mut in_flight =
                 claim.now().messages.iter().filter(|it| it.field("ballot") == Some(claim.value("ballot")));
-            let can_go_on = in_flight.any(|it| ["propose", "accepted"].contains(&it.letter.kind().line));
+            let can_go_on =
+                in_flight.any(|it| ["propose", "accepted"].contains(&it.message.kind().script_name));
             has_moved_on && !(can_go_on && can_choose(claim))
         },
         "doomed" => |claim| claim.raw.is_doomed(claim.node("node"), claim.number("index")),
@@ -92,7 +97,7 @@ pub fn dead_end(name: &str) -> Option<Check> {
         "not-committed" => |claim| {
             let best = claim.raw.favoring(|_| true);
             let has_decided = claim.raw.sent().any(|it| {
-                it.kind().line == "commit" && it.field("transaction") == Some(claim.value("index"))
+                it.kind().script_name == "commit" && it.field("transaction") == Some(claim.value("index"))
             });
             has_decided && claim.each(|node| state(Claim { raw: &best, ..claim }, node) != "commit")
         },
@@ -103,9 +108,9 @@ pub fn dead_end(name: &str) -> Option<Check> {
 
 /// Whether there is a slot for each reply needed, and the names in them are those of the replies that have arrived.
 fn are_slots_true(claim: Claim<'_>) -> bool {
-    let slots = claim.round.unwrap().slots.as_ref().unwrap();
+    let slots = claim.round.unwrap().reply_boxes.as_ref().unwrap();
     let Some(exchange) = Exchange::of_phase(claim, slots.phase) else { return false };
-    let agreed = if slots.state == SlotsState::Passed {
+    let agreed = if slots.state == ReplyBoxesState::PhaseEnded {
         let grants = claim.raw.remembered_by(exchange.owner.id).filter(|it| exchange.is_grant(*it));
         let own_vote = (claim.now().profile.name == "raft").then_some(exchange.owner.id);
         grants.map(|it| it.from()).chain(own_vote).collect()
@@ -115,15 +120,15 @@ fn are_slots_true(claim: Claim<'_>) -> bool {
 
     let voter_sets = exchange.voters();
     let are_groups_true = slots.groups.iter().zip(&voter_sets).all(|(group, voters)| {
-        let named: NodeSet = group.filled.iter().copied().collect();
-        let agreed = agreed.among(*voters);
+        let named: NodeSet = group.voters_in_reply_order.iter().copied().collect();
+        let agreed = agreed.intersection(*voters);
         group.needed == exchange.needed(*voters)
-            && named.among(agreed).len() == group.filled.len()
+            && named.intersection(agreed).len() == group.voters_in_reply_order.len()
             && named.len() == agreed.len().min(group.needed)
     });
     slots.groups.len() == voter_sets.len()
         && are_groups_true
-        && (slots.state != SlotsState::Beaten || !can_win(claim))
+        && (slots.state != ReplyBoxesState::Unfillable || !can_win(claim))
 }
 
 /// Whether a count is that of the round's owner. Below the table, it is that of the leader for a column's entry.
@@ -167,10 +172,10 @@ fn accepted_ballots(claim: Claim<'_>) -> Vec<Datum> {
 fn is_count_in_flight(claim: Claim<'_>) -> bool {
     let Some(exchange) = Exchange::of(claim) else { return false };
     let coming = claim.raw.those(|voter| {
-        let mut flights = claim.now().messages.iter().filter(|it| !it.held && it.letter.from() == voter.id);
-        flights.any(|it| exchange.is_grant(&*it.letter)) && !is_cut(voter, exchange.owner, claim.now())
+        let mut flights = claim.now().messages.iter().filter(|it| !it.held && it.message.from() == voter.id);
+        flights.any(|it| exchange.is_grant(&*it.message)) && !is_cut(voter, exchange.owner, claim.now())
     });
-    claim.is("coming", coming.among(exchange.missing()).len())
+    claim.is("coming", coming.intersection(exchange.missing()).len())
 }
 
 /// Whether a majority has accepted one value in one ballot, for the claim's slot if it has one.
@@ -191,7 +196,7 @@ pub fn is_learner(claim: Claim<'_>, node: &NodeFacts) -> bool {
 /// Whether a node knows the decision of a round of Paxos or Multi-Paxos.
 pub fn knows(claim: Claim<'_>, node: &NodeFacts) -> bool {
     if let Datum::Number(slot) = claim.value("index") {
-        return node.is_final(slot);
+        return node.knows_committed(slot);
     }
     let decided = field(node, "decided").to_string();
     claim.raw.acceptors(&claim.value("ballot"), &Datum::Nothing).iter().any(|(value, _)| *value == decided)
@@ -203,13 +208,14 @@ pub fn has_applied(claim: Claim<'_>, node: &NodeFacts) -> bool {
 }
 
 pub fn lacks_other_command(claim: Claim<'_>, node: &NodeFacts) -> bool {
-    let writes = claim.now().clients.newest().filter(|(_, request)| request.mode.is_none());
+    let writes = claim.now().clients.newest_first().filter(|(_, request)| request.read_mode.is_none());
     let mut commands = writes.map(|(_, request)| request.command.to_string());
     commands.any(|it| it != claim.value("value").to_string() && !has_applied_command(&it, claim, node))
 }
 
 fn has_applied_command(command: &str, claim: Claim<'_>, node: &NodeFacts) -> bool {
-    let requests = claim.now().clients.newest().filter(|(_, request)| *request.command == *command).count();
+    let requests =
+        claim.now().clients.newest_first().filter(|(_, request)| *request.command == *command).count();
     let entries = node.log().unwrap().entries();
     entries.iter().filter(|(_, entry)| entry.to_string() == command).count() >= requests
 }
@@ -228,9 +234,10 @@ pub fn state(claim: Claim<'_>, node: &NodeFacts) -> String {
 /// The participants that are in doubt, or whose Prepare is still in flight.
 fn unfinished_participants(claim: Claim<'_>) -> NodeSet {
     claim.raw.those(|node| {
-        let mut prepares = claim.now().messages.iter().filter(|it| it.letter.kind().line == "prepare");
+        let mut prepares =
+            claim.now().messages.iter().filter(|it| it.message.kind().script_name == "prepare");
         let is_asked = prepares
-            .any(|it| it.letter.to() == node.id && it.field("transaction") == Some(claim.value("index")));
+            .any(|it| it.message.to() == node.id && it.field("transaction") == Some(claim.value("index")));
         state(claim, node) == "yes" || state(claim, node).is_empty() && is_asked
     })
 }
@@ -242,7 +249,7 @@ pub fn is_done(claim: Claim<'_>) -> bool {
 
     match claim.round.unwrap().title.key.trim_start_matches("tracker.") {
         "election-of" => leads(owner) && owner.epoch == claim.number("term"),
-        "entry" | "entry-at" => owner.is_final(claim.number("index")),
+        "entry" | "entry-at" => owner.knows_committed(claim.number("index")),
         "repair" => claim.each_of("follower", |node| peer_number(owner, "match_index", node.id) > 0),
         "ballot" if claim.now().profile.name == "multi-paxos" => leads(owner),
         "ballot" | "ballot-wants" | "slot" => {
@@ -273,7 +280,7 @@ fn can_win(claim: Claim<'_>) -> bool {
         // A value is chosen even if the replies are lost, but a promise or a pre-vote has to arrive.
         let must_arrive = matches!(exchange.purpose, Purpose::Promises(_) | Purpose::PreVotes(_));
         let is_in_flight =
-            |it: &dyn AnyEnvelope| best.now.messages.iter().any(|flight| flight.letter.id() == it.id());
+            |it: &dyn AnyEnvelope| best.now.messages.iter().any(|flight| flight.message.id() == it.id());
         let agreed: NodeSet = best
             .sent()
             .filter(|it| exchange.is_grant(*it) && (!must_arrive || is_in_flight(*it)))
@@ -283,12 +290,12 @@ fn can_win(claim: Claim<'_>) -> bool {
         return exchange
             .voters()
             .iter()
-            .all(|voters| agreed.among(*voters).len() >= exchange.needed(*voters));
+            .all(|voters| agreed.intersection(*voters).len() >= exchange.needed(*voters));
     }
 
     let candidate = claim.owner();
     let best = claim.raw.favoring(|it| {
-        let is_request = it.kind().line == "vote" && it.from() == candidate.id;
+        let is_request = it.kind().script_name == "vote" && it.from() == candidate.id;
         let is_vote = it.field("vote_granted") == Some(Datum::Flag(true)) && it.to() == candidate.id;
         is_request || is_vote
     });
@@ -299,19 +306,20 @@ fn can_win(claim: Claim<'_>) -> bool {
 fn is_preempted(claim: Claim<'_>) -> bool {
     let Datum::Ballot(ballot) = ballot_of(claim) else { return false };
     let outbid = claim.raw.those(|node| matches!(field(node, "promised"), Datum::Ballot(it) if it > ballot));
-    !outbid.is_empty() && claim.names().among(outbid) == claim.names() && !can_choose(claim)
+    !outbid.is_empty() && claim.names().intersection(outbid) == claim.names() && !can_choose(claim)
 }
 
 /// Whether a majority accepts the round's ballot if only its own messages arrive, without the rejections.
 fn can_choose(claim: Claim<'_>) -> bool {
     let ballot = ballot_of(claim);
-    let best =
-        claim.raw.favoring(|it| it.field("ballot").as_ref() == Some(&ballot) && it.kind().line != "refuse");
+    let best = claim
+        .raw
+        .favoring(|it| it.field("ballot").as_ref() == Some(&ballot) && it.kind().script_name != "refuse");
 
     let slot = claim.value("index");
     let acceptances = best.sent().filter(|it| {
         let is_of_slot = slot == Datum::Nothing || it.field("slot").as_ref() == Some(&slot);
-        it.kind().line == "accepted" && it.field("ballot").as_ref() == Some(&ballot) && is_of_slot
+        it.kind().script_name == "accepted" && it.field("ballot").as_ref() == Some(&ballot) && is_of_slot
     });
     let acceptors: NodeSet = acceptances.map(|it| it.from()).collect();
     2 * acceptors.len() > options::acceptors(claim.now()).len()
@@ -323,7 +331,7 @@ fn is_blocked(claim: Claim<'_>) -> bool {
 
     let mut cluster = super::raw::after(&*claim.raw.cluster, &Event::Heal(None));
     for _ in 0..STEPS {
-        let Some((event, time)) = cluster.next() else { break };
+        let Some((event, time)) = cluster.next_event() else { break };
         cluster.apply(&event, time).unwrap();
     }
 

@@ -16,16 +16,16 @@ pub(super) fn holds(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 fn elections(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     Some(match (rule, part) {
         ("new-ballot", "campaigns") => claim.each_step(|step, _, _| {
-            matches!(step.event, Event::Fire(_, timer, _) if timer.name == "election")
-                && step.sent.iter().any(|it| it.kind().line == "prepare")
+            matches!(step.event, Event::Timeout(_, timer, _) if timer.name == "election")
+                && step.sent.iter().any(|it| it.kind().script_name == "prepare")
         }),
         ("hear-leader", "follows") => claim.each_step(|_, _, after| {
             after.field("promised") == Some(claim.value("ballot"))
                 && after.field("proposer") == Some(Datum::Nothing)
         }),
         ("behind", "cause") => claim.each_step(|step, before, _| {
-            !before.is_final(claim.number("hole"))
-                && step.letter.as_ref().is_some_and(|it| claim.agrees(&**it, "last_applied", "last"))
+            !before.knows_committed(claim.number("hole"))
+                && step.message.as_ref().is_some_and(|it| claim.agrees(&**it, "last_applied", "last"))
         }),
         _ => return None,
     })
@@ -33,7 +33,7 @@ fn elections(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 
 /// Whether the value of a sentence is chosen in single-decree Paxos.
 fn is_chosen(claim: Claim<'_>, facts: &Facts) -> bool {
-    let chosen = synod::protocol::paxos::safety_history::ballots(&facts.ledger).chosen.iter();
+    let chosen = synod::protocol::paxos::safety_history::paxos_record(&facts.safety).chosen.iter();
     chosen.map(Datum::from).any(|value| value == claim.value("value"))
 }
 
@@ -50,7 +50,7 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             after.field("accepted").is_some_and(|slots| slots != Datum::Slots(Vec::new()))
         }),
         ("restart", "forgot-decision") => claim.has_happened(|step| {
-            step.change.as_ref().is_some_and(|(before, after)| {
+            step.before_and_after.as_ref().is_some_and(|(before, after)| {
                 !after.up && before.field("decided").is_some_and(|it| it.is_truthy())
             })
         }),
@@ -85,20 +85,20 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 let state = &claim.trace.states[step.number as usize].nodes[asker.index()];
                 let is_known = |it: &dyn AnyEnvelope| {
                     it.to() == asker
-                        && matches!(it.field("slot"), Some(Datum::Number(slot)) if state.is_final(slot))
+                        && matches!(it.field("slot"), Some(Datum::Number(slot)) if state.knows_committed(slot))
                 };
                 !step.sent.is_empty() && step.sent.iter().all(|it| is_known(&**it))
             })
         }),
         ("tell", "unknown" | "unknown-short" | "nothing" | "nothing-short" | "asked") => {
             let hole = claim.number("hole");
-            let lacks_it = claim.each_step(|step, _, after| step.sent.is_empty() && !after.is_final(hole));
+            let lacks_it = claim.each_step(|step, _, after| step.sent.is_empty() && !after.knows_committed(hole));
             // "Either" and "too" say that the node that has asked still lacks it.
             let askers_lack_it = claim.each("from", |asker| {
                 claim.each_step(|step, _, _| {
                     let is_answer =
-                        step.sent.is_empty() && step.letter.as_ref().is_some_and(|it| it.from() == asker);
-                    is_answer && !claim.trace.states[step.number as usize].nodes[asker.index()].is_final(hole)
+                        step.sent.is_empty() && step.message.as_ref().is_some_and(|it| it.from() == asker);
+                    is_answer && !claim.trace.states[step.number as usize].nodes[asker.index()].knows_committed(hole)
                 })
             });
             lacks_it && (askers_lack_it || !part.starts_with("unknown"))
@@ -136,21 +136,22 @@ fn proposer(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 
     Some(match (rule, part) {
         ("new-ballot", "asked") => claim.each_step(|step, _, _| matches!(step.event, Event::Request(..))),
-        ("new-ballot", "retried") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
+        ("new-ballot", "retried") => claim.each_step(|step, _, _| matches!(step.event, Event::Timeout(..))),
         ("new-ballot", "reused") => {
-            let preparing = claim
-                .past()
-                .iter()
-                .filter(|step| step.sent.iter().any(|it| it.kind().line == "prepare" && is_of_ballot(&**it)));
+            let preparing = claim.past().iter().filter(|step| {
+                step.sent.iter().any(|it| it.kind().script_name == "prepare" && is_of_ballot(&**it))
+            });
             preparing.count() > 1
         }
-        ("promises-missing", "fewer") => claim.now().broken.iter().any(|bug| bug.name == "quorum-half"),
+        ("promises-missing", "fewer") => {
+            claim.now().injected_bugs.iter().any(|bug| bug.name == "quorum-half")
+        }
         ("repeat", "nothing") => claim.number("count") == 0,
         ("free-choice", "again") => {
             let is_earlier =
                 |it: &dyn AnyEnvelope| !claim.agrees(it, "slot", "slot") && claim.agrees(it, "value", "wish");
             let had_slot = claim.has_sent(claim.node("node"), "propose", is_earlier);
-            let is_timeout = claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..)));
+            let is_timeout = claim.each_step(|step, _, _| matches!(step.event, Event::Timeout(..)));
             is_timeout && (had_slot || claim.past().iter().any(|step| has_bug(step)))
         }
         ("free-choice", "stale") => claim.each("names", |node| {
@@ -184,8 +185,8 @@ fn proposer(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         }
         ("adopt-highest", "instead") => claim.value("value") != claim.value("wish"),
         ("adopt-highest", "as-new-leader") => claim.each_step(|_, before, after| {
-            before.status.doing != synod::model::Activity::Leads
-                && after.status.doing == synod::model::Activity::Leads
+            before.status.activity != synod::model::Activity::Leading
+                && after.status.activity == synod::model::Activity::Leading
         }),
         ("adopt-highest", "proven") if !is_chosen(claim, claim.now()) => false,
         ("adopt-highest", "reported" | "highest" | "proven" | "by-rule") => claim.each("names", |from| {
@@ -203,9 +204,9 @@ fn proposer(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 /// Whether the ballot that a sentence rules out gets a majority after all, while every node keeps its disk.
 fn is_chosen_later(claim: Claim<'_>) -> bool {
     let is_fault =
-        |step: &&Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_));
+        |step: &&Arc<Step>| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::InjectBug(_));
     let sent = claim.trace.steps.iter().take_while(|step| !is_fault(step)).flat_map(|step| &step.sent);
     let acceptances =
-        sent.filter(|it| it.kind().line == "accepted" && claim.agrees(&***it, "ballot", "rival"));
+        sent.filter(|it| it.kind().script_name == "accepted" && claim.agrees(&***it, "ballot", "rival"));
     acceptances.map(|it| it.from()).collect::<NodeSet>().len() >= claim.now().config.quorum()
 }

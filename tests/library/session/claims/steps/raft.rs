@@ -12,7 +12,7 @@ pub(super) fn holds(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 
 /// The sentences about a rule that keeps a node from doing something.
 fn restraint(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
-    let has_leases = claim.now().config.is(&synod::protocol::raft::LEASE, "on");
+    let has_leases = claim.now().config.option_is(&synod::protocol::raft::LEASE, "on");
     let has_handed_over = || {
         claim.each_step(|_, before, _| {
             claim.has_sent(before.id, "timeout-now", |it| it.epoch() == before.epoch)
@@ -21,7 +21,7 @@ fn restraint(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 
     Some(match (rule, part) {
         ("already-there", "keeps") => claim.each_step(|step, before, after| {
-            let Some(Datum::Entries(sent)) = step.letter.as_ref().and_then(|it| it.field("entries")) else {
+            let Some(Datum::Entries(sent)) = step.message.as_ref().and_then(|it| it.field("entries")) else {
                 return false;
             };
             let kept = Datum::range(sent.last_index() + 1, after.log().unwrap().last_index());
@@ -29,7 +29,7 @@ fn restraint(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         }),
         ("restart", "voted") => claim.each_step(|_, _, after| after.vote() == Some(claim.value("vote"))),
         ("not-candidate", "crashed") => claim.has_happened(|step| {
-            let Some((before, _)) = &step.change else { return false };
+            let Some((before, _)) = &step.before_and_after else { return false };
             let was_candidate =
                 before.field("role") == Some("candidate".into()) && before.epoch == claim.number("term");
             matches!(step.event, Event::Crash(_)) && was_candidate
@@ -49,7 +49,9 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     };
 
     Some(match (rule, part) {
-        ("election-timeout", "timer") => claim.each_step(|step, _, _| matches!(step.event, Event::Fire(..))),
+        ("election-timeout", "timer") => {
+            claim.each_step(|step, _, _| matches!(step.event, Event::Timeout(..)))
+        }
         ("grant-vote", "outcome") => {
             claim.each_step(|_, _, after| after.field("voted_for") == Some(claim.value("from")))
         }
@@ -79,7 +81,7 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         }),
         ("delete-conflict", "committed") => claim.each_step(|step, before, _| {
             let earlier = &claim.trace.states[step.number as usize - 1];
-            let committed = &synod::protocol::raft::terms(&earlier.ledger).committed;
+            let committed = &synod::protocol::raft::raft_record(&earlier.safety).longest_applied;
             let index = claim.number("index");
             committed.entry(index).is_some() && committed.entry(index) == before.log().unwrap().entry(index)
         }),
@@ -88,7 +90,7 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
         }
         (_, "refused") => claim.each("node", |node| claim.has_sent(node, "vote-reply", is_refusal)),
         ("up-to-date", "longer" | "later" | "empty" | "several") => claim.each_step(|step, before, _| {
-            let Some(request) = step.letter.as_deref() else { return false };
+            let Some(request) = step.message.as_deref() else { return false };
             let [term, index] = ["last_log_term", "last_log_index"].map(|name| match request.field(name) {
                 Some(Datum::Number(number)) => number,
                 _ => u64::MAX,
@@ -109,9 +111,10 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 return false;
             };
             let in_flight =
-                || claim.now().messages.iter().map(|flight| &*flight.letter).filter(|it| is_in_term(*it));
+                || claim.now().messages.iter().map(|flight| &*flight.message).filter(|it| is_in_term(*it));
             let may_count = |voter: &NodeId| {
-                let own = in_flight().filter(|it| it.from() == *voter && it.kind().line == "vote-reply");
+                let own =
+                    in_flight().filter(|it| it.from() == *voter && it.kind().script_name == "vote-reply");
                 let mut replies = claim.received(*voter, "vote-reply").chain(own);
                 let has_granted = replies.any(|it| it.to() == candidate && is_in_term(it) && !is_refusal(it));
 
@@ -122,7 +125,7 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 let would_grant = state.epoch < asker.epoch
                     || (state.epoch == asker.epoch && is_free && log_end(state) <= log_end(asker));
                 let is_asked = in_flight()
-                    .any(|it| it.kind().line == "vote" && (it.from(), it.to()) == (candidate, *voter));
+                    .any(|it| it.kind().script_name == "vote" && (it.from(), it.to()) == (candidate, *voter));
                 *voter == candidate || has_granted || (is_asked && would_grant)
             };
             members.iter().filter(may_count).count() <= members.len() / 2
@@ -146,7 +149,8 @@ fn election(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
 fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     let has =
         |facts: &Facts, node: NodeId, index: &str| entry(facts.node(node).unwrap(), claim.number(index));
-    let commit_index = |node: &NodeFacts| if let Datum::Number(index) = node.committed() { index } else { 0 };
+    let commit_index =
+        |node: &NodeFacts| if let Datum::Number(index) = node.commit_progress() { index } else { 0 };
 
     Some(match (rule, part) {
         ("heartbeat", "resends" | "instead") => claim.each("names", |to| {
@@ -195,8 +199,8 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             });
             let has_later_fault = claim.trace.steps[claim.shown.to..]
                 .iter()
-                .any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::Break(_)));
-            rival.is_some() && claim.now().broken.is_empty() && (!is_ever_committed || has_later_fault)
+                .any(|step| matches!(step.event, Event::Wipe(_) | Event::Restore(..) | Event::InjectBug(_)));
+            rival.is_some() && claim.now().injected_bugs.is_empty() && (!is_ever_committed || has_later_fault)
         }
         ("commit-own-term", "outcome" | "brief" | "unaware" | "unaware-brief") => {
             commit_index(claim.now().node(claim.node("node"))?) < claim.number("index")
@@ -240,11 +244,11 @@ pub(super) fn refusal_holds(claim: Claim<'_>) -> Option<bool> {
     };
     let holds = claim.each_step(|step, _, _| {
         let is_named = |request: &dyn AnyEnvelope| {
-            request.kind().line == kind
+            request.kind().script_name == kind
                 && (name.ends_with(".summary") || request.from() == claim.node("from"))
                 && term.is_none_or(|it| it == request.epoch())
         };
-        step.letter.as_deref().is_some_and(is_named) && step.sent.iter().any(|reply| is_refusal(&**reply))
+        step.message.as_deref().is_some_and(is_named) && step.sent.iter().any(|reply| is_refusal(&**reply))
     });
     // A lease refuses pre-votes in the same words, and then the rule's own check applies.
     Some(holds).filter(|holds| *holds || !name.starts_with("lease-holds"))

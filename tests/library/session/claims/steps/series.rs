@@ -22,7 +22,7 @@ pub(super) fn holds(claim: Claim<'_>, wording: &str, part: &str) -> Option<bool>
             let mut reasons = step.reasons.iter().filter(|reason| wording.starts_with(reason.rule.name));
             reasons.any(|reason| {
                 let names = ["range", "slot", "transaction", "place"];
-                names.iter().any(|name| numbers(&reason.value(name)).contains(position))
+                names.iter().any(|name| numbers(&reason.argument(name)).contains(position))
             })
         })
     };
@@ -32,10 +32,12 @@ pub(super) fn holds(claim: Claim<'_>, wording: &str, part: &str) -> Option<bool>
 /// Each node has received a message after a later one of the same sender.
 pub(super) fn is_late(claim: Claim<'_>) -> bool {
     claim.each_step(|step, _, _| {
-        let Some(late) = &step.letter else { return false };
+        let Some(late) = &step.message else { return false };
         let earlier =
             claim.past().iter().filter(|it| it.number < step.number && matches!(it.event, Event::Deliver(_)));
-        let mut messages = earlier.filter_map(|it| it.letter.as_ref());
-        messages.any(|it| (it.from(), it.to()) == (late.from(), late.to()) && it.step() > late.step())
+        let mut messages = earlier.filter_map(|it| it.message.as_ref());
+        messages.any(|it| {
+            (it.from(), it.to()) == (late.from(), late.to()) && it.sent_in_step() > late.sent_in_step()
+        })
     })
 }

@@ -2,7 +2,7 @@
 
 use super::super::runs::{self, Run};
 use super::{Claim, Shown, Trace, has_bug, holds, is_refusal};
-use crate::common::random::Numbers;
+use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use crate::screen::harness::session;
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ fn step(trace: &Trace, number: u64) -> &Step {
 
 /// The message that a step delivers or drops.
 fn moved(step: &Step) -> Option<&dyn AnyEnvelope> {
-    step.letter.as_deref().filter(|_| matches!(step.event, Event::Deliver(_) | Event::Drop(_)))
+    step.message.as_deref().filter(|_| matches!(step.event, Event::Deliver(_) | Event::Drop(_)))
 }
 
 fn actor(step: &Step) -> Option<NodeId> {
@@ -54,7 +54,8 @@ fn misorder(rows: &Rows, trace: &Trace) -> Option<&'static str> {
             if actor(later).is_some() && [actor(earlier), sender].contains(&actor(later)) {
                 return Some("a lifeline is out of order");
             }
-            if moved(later).is_some_and(|it| actor(earlier) == Some(it.from()) && earlier.number <= it.step())
+            if moved(later)
+                .is_some_and(|it| actor(earlier) == Some(it.from()) && earlier.number <= it.sent_in_step())
             {
                 return Some("a message is above its cause");
             }
@@ -71,14 +72,14 @@ fn has_unlike_messages(row: &[u64], trace: &Trace) -> bool {
     let contents = |message: &dyn AnyEnvelope| {
         let mut fields = message.fields();
         fields.retain(|(name, _)| *name != "leader_commit");
-        (message.kind().line, fields)
+        (message.kind().script_name, fields)
     };
 
     messages.iter().enumerate().any(|(index, one)| {
         messages[..index].iter().any(|other| {
             let shares_one_end = (one.from() == other.from()) != (one.to() == other.to());
             let are_requests_of_rivals =
-                one.to() == other.to() && one.reply_to().is_none() && one.kind().line != "inquire";
+                one.to() == other.to() && one.reply_to().is_none() && one.kind().script_name != "inquire";
             !shares_one_end || are_requests_of_rivals || contents(*one) != contents(*other)
         })
     })
@@ -86,20 +87,24 @@ fn has_unlike_messages(row: &[u64], trace: &Trace) -> bool {
 
 /// Whether a step must have a row, judged from the states around it and not from its rules.
 fn must_be_drawn(step: &Step) -> bool {
-    let changes_node = step.change.as_ref().is_some_and(|(before, after)| {
+    let changes_node = step.before_and_after.as_ref().is_some_and(|(before, after)| {
         let mut stored = after.profile.fields.iter().filter(|field| field.is_on_disk());
         stored.any(|field| before.read(field.whole()) != after.read(field.whole()))
-            || before.status.doing != after.status.doing
-            || before.committed() != after.committed()
+            || before.status.activity != after.status.activity
+            || before.commit_progress() != after.commit_progress()
             || before.field("votes") != after.field("votes")
     });
     let is_notable = match step.event {
-        Event::Deliver(_) => step.letter.iter().chain(&step.sent).any(|it| is_refusal(&**it)),
-        Event::Drop(_) => step.lost.is_none(),
-        Event::Fire(..) => false,
+        Event::Deliver(_) => step.message.iter().chain(&step.sent).any(|it| is_refusal(&**it)),
+        Event::Drop(_) => step.loss_reason.is_none(),
+        Event::Timeout(..) => false,
         _ => true,
     };
-    is_notable || changes_node || has_bug(step) || !step.told.is_empty() || !step.broke.is_empty()
+    is_notable
+        || changes_node
+        || has_bug(step)
+        || !step.acknowledged.is_empty()
+        || !step.violations.is_empty()
 }
 
 /// What is wrong with the row that the lab's current step has opened or joined.
@@ -140,7 +145,7 @@ fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
 
     let mut steps = row.steps.iter().map(|it| step(trace, *it));
     if (row.has_bug && !steps.clone().any(has_bug))
-        || row.has_violation != steps.any(|it| !it.broke.is_empty())
+        || row.has_violation != steps.any(|it| !it.violations.is_empty())
     {
         return Some("a bug or a violation is marked wrongly".into());
     }
@@ -169,11 +174,11 @@ fn repeat_last_step(lab: &mut Lab) {
 fn refute(protocol: &str) {
     let mut faults: BTreeMap<String, String> = BTreeMap::new();
     for seed in runs::seeds(by_tier(2, 100)) {
-        let random = &mut Numbers(seed);
+        let random = &mut Rng(seed);
         let mut session = Run::random(protocol, seed, random).session;
         let trace = Trace::of(session.history());
         let length = trace.steps.len();
-        let mut at_once = open(session.past(session.history().cursor()));
+        let mut at_once = open(session.copy_until(session.history().cursor()));
         if length == 0 {
             continue;
         }

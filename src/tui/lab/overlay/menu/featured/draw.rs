@@ -4,7 +4,7 @@ use super::{Edit, Excerpt, protocol_name};
 use crate::diagram::free_rows::FreeRows;
 use crate::i18n::text_layout::{cut, width, wrap};
 use crate::pseudocode::Pseudocode;
-use crate::tui::action::{Action, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
 use crate::tui::widgets::list::List;
@@ -90,7 +90,7 @@ impl Menu {
             let tab = format!(" {} ", cx.catalog.format(&protocol_name(entry)));
             let end = painter.put(edge, (x, edge.y), &tab, style);
 
-            let command = UiCommand::Action(Action::BreakRuleOf(name));
+            let command = UiCommand::LabCommand(LabCommand::BreakRuleOf(name));
             painter.click(Rect::new(x, edge.y, end - x, 1), Some(command));
             x = end;
         }
@@ -144,7 +144,7 @@ fn description_rows(item: &MenuItem, columns: u16, cx: Context<'_>) -> u16 {
 
 /// The changed handler, if the item is a bug.
 fn excerpt_of(item: &MenuItem, cx: Context<'_>) -> Option<Excerpt> {
-    let UiCommand::Action(Action::TryBug(bug, _)) = item.command else { return None };
+    let UiCommand::LabCommand(LabCommand::TryBug(bug, _)) = item.command else { return None };
     Excerpt::of(bug, cx.lab, cx.catalog)
 }
 
