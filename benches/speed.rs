@@ -16,8 +16,8 @@ use synod::catalog::{self, Setup};
 use synod::diagram::Visibility;
 use synod::measure::Plan;
 use synod::model::{
-    ClientReply, Clients, CommandResult, Datum, Event, EventTime, NodeId, RandomSource, ReadResult, Store,
-    Ticket,
+    ClientReply, Clients, CommandResult, Datum, Event, EventTime, NodeId, RandomSource, ReadMode, ReadResult,
+    Store, Ticket,
 };
 use synod::practice::{Aftermath, Consequence, Pool, rules};
 use synod::search;
@@ -143,7 +143,7 @@ fn judged(requests: u64) -> f64 {
             (Ticket { epoch: 0, index: number }, ["x+=5", "x+=10", "x=0"][number as usize / 2 % 3].into());
         clients.record_request((node, &command, when(step)), Ok(ticket));
         clients.record_request((node, &"x".into(), when(step + 1)), Ok(Ticket::default()));
-        clients.mark_as_read("local");
+        clients.mark_as_read(ReadMode::Local);
         copy.execute(&command, RandomSource { seed: 0, node, command_index: number });
         if number % 20 != 0 {
             let result = CommandResult { command, index: Some(number), value: Datum::Nothing };
@@ -156,7 +156,7 @@ fn judged(requests: u64) -> f64 {
         );
         late = copy.get("x");
     }
-    assert!(clients.violation().is_none());
+    assert!(clients.violation.is_none());
     start.elapsed().as_secs_f64() * 1e3
 }
 

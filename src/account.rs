@@ -101,7 +101,7 @@ impl StepDescription {
             actions: Vec::new(),
             acceptances: None,
             chosen: None,
-            replies: step.acknowledged().iter().map(|(command, _)| command.clone()).collect(),
+            replies: step.acknowledged.iter().map(|(command, _)| command.clone()).collect(),
             names_sent_messages: false,
         };
         let Some((before, after)) = &step.before_and_after else { return description };
@@ -226,7 +226,7 @@ impl StepDescription {
         }
 
         self.add_replies(&mut lines);
-        for violation in self.step.violations() {
+        for violation in &self.step.violations {
             let text = UiText::plain("account.violates.short").with("kind", event::guarantee(violation));
             lines.push(Sentence::clause_of(text, Weight::Bug));
         }
@@ -240,7 +240,7 @@ impl StepDescription {
         }
 
         let mut lines = self.log_lines();
-        lines.truncate(lines.len() - self.step.violations().len());
+        lines.truncate(lines.len() - self.step.violations.len());
         // What a node has achieved says more than the reply that follows from it.
         let weightiest = lines.iter().map(|line| line.weight).max();
         let mut candidates = lines.into_iter().filter(|line| Some(line.weight) == weightiest);
@@ -398,7 +398,7 @@ pub(crate) fn weight_of_rules(step: &Step) -> Weight {
 /// Whether a learner would notice a step, whatever its event was.
 pub(crate) fn is_noticeable(step: &Step) -> bool {
     let is_delivered = matches!(step.event, Event::Deliver(_));
-    let receives_rejection = is_delivered && step.message().is_some_and(is_rejection);
+    let receives_rejection = is_delivered && step.message.as_deref().is_some_and(is_rejection);
 
     // Bookkeeping counts only if it has changed the node's state.
     let has_changed =
@@ -406,7 +406,7 @@ pub(crate) fn is_noticeable(step: &Step) -> bool {
     let min_weight = if has_changed { Weight::Tally } else { Weight::Change };
 
     !step.is_correct()
-        || !step.acknowledged().is_empty()
+        || !step.acknowledged.is_empty()
         || receives_rejection
         || StepDescription::without_run(step).main_actions().any(|action| action.weight >= min_weight)
 }

@@ -21,7 +21,6 @@ static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/pseudocode
 /// The pseudocode of one protocol.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Pseudocode {
     #[serde(skip)]
     protocol: &'static str,
@@ -32,7 +31,6 @@ pub struct Pseudocode {
 /// What a node does on one kind of event, or a procedure that several handlers use.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Handler {
     /// The name in its catalog key.
     pub id: String,
@@ -56,7 +54,6 @@ pub struct Handler {
 /// One line of a handler. The same line may be in several handlers.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Line {
     /// The name in its catalog key.
     pub id: String,
@@ -83,7 +80,6 @@ pub struct Line {
 /// What an injected bug does to a line. It is written `-BUG`, `~BUG` or `+BUG`.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "String")]
-#[non_exhaustive]
 pub struct Change {
     /// The name of the bug.
     pub bug: String,

@@ -108,7 +108,7 @@ impl Writer {
         self.steps_written += 1;
         let mut object = json!({
             "step": self.steps_written, "time": step.time, "kind": kind, "node": step.node.map(NodeId::name),
-            "message": step.message().map(message_json),
+            "message": step.message.as_deref().map(message_json),
         });
         if let Value::Object(details) = details {
             for (name, value) in details {
@@ -173,7 +173,7 @@ fn describe_event<'a>(event: &Event, script_line: &'a str, after: &dyn Simulatio
         Event::SetTimeouts(node, span) => (verb, json!({"node": node.name(), "timeouts": range_json(span)})),
         Event::Request(_, command) => ("client_request", json!({"command": &**command})),
         Event::Read(_, key, mode) => {
-            (verb, json!({"key": &**key, "mode": mode, "request": after.clients().len()}))
+            (verb, json!({"key": &**key, "mode": mode.name(), "request": after.clients().len()}))
         }
         Event::Retry(number, _) => (verb, json!({"request": number})),
         Event::Admin(from, AdminCommand::TransferLeadership(to)) => {

@@ -130,7 +130,7 @@ pub(crate) struct WhatIfReport {
     /// The cluster sizes that are tried.
     pub sizes: Vec<u8>,
     /// The kinds of events that no run contains.
-    pub untried: Vec<UiText>,
+    pub untried: Vec<plan::Untried>,
     /// Whether there is an injected bug or an external server.
     pub has_change: bool,
     /// Whether a bug in a timer is injected. Timers fire at will here, so the search cannot see its harm.

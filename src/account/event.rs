@@ -19,26 +19,7 @@ use crate::model::{
     NodeSet, PartitionGroups, Profile, TimeRange, UiText, Violation, labels,
 };
 use crate::protocol::news::{ReplyKind, is_rejection};
-use crate::sim::Step;
-
-/// Why a dropped message could not have arrived.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum DropCause {
-    ReceiverDown,
-    LinkDown,
-    LossyNetwork,
-}
-
-impl DropCause {
-    /// The obstacle in a step, or `None` if its message could have arrived.
-    pub fn of(step: &Step) -> Option<DropCause> {
-        Some(match &*step.loss_reason.as_ref()?.key {
-            crate::sim::RECEIVER_DOWN => DropCause::ReceiverDown,
-            crate::sim::RANDOM_LOSS => DropCause::LossyNetwork,
-            _ => DropCause::LinkDown,
-        })
-    }
-}
+use crate::sim::{DropCause, Step};
 
 /// The catalog key of the noun for a reply, such as a vote or a rejection.
 fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
@@ -66,7 +47,7 @@ pub(crate) fn guarantee(violation: &Violation) -> String {
 
 /// The event of a step as a statement.
 pub(super) fn statement(step: &Step) -> Statement {
-    if let Some(message) = step.message() {
+    if let Some(message) = step.message.as_deref() {
         return message_statement(step, message);
     }
 
@@ -100,7 +81,7 @@ pub(super) fn statement(step: &Step) -> Statement {
         }
     }
     if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.before_and_after)
-        && before.status.leader_kind().is_some()
+        && before.status.leader_kind.is_some()
     {
         statement.set("role", before.status.role_key).set_outcome("event.crash.in-office");
     }
@@ -109,7 +90,7 @@ pub(super) fn statement(step: &Step) -> Statement {
 
 /// What the network did with a message.
 fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
-    let (key, weight) = match (&step.event, DropCause::of(step)) {
+    let (key, weight) = match (&step.event, step.drop_cause) {
         (Event::Drop(_), None) if message.from() == message.to() => ("account.dropped-own", Weight::Change),
         (Event::Drop(_), None) => ("account.dropped", Weight::Change),
         (Event::Drop(_), Some(DropCause::LossyNetwork)) => ("account.lost-at-random", Weight::Surprise),
@@ -129,8 +110,7 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
         // The remaining event with a message is its delivery.
         _ => ("account.arrives", Weight::Ignored),
     };
-    let mut statement =
-        Statement::new(UiText { key: key.into(), arguments: sentence_values(message) }, weight);
+    let mut statement = Statement::new(UiText::new(key, sentence_values(message)), weight);
 
     if let Some(noun) = reply_noun(message) {
         statement.set("kind", String::from(noun));
@@ -140,8 +120,8 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
 
 /// Blames the cut for a message whose receiver is also down. The message meets the cut first.
 pub(super) fn explain_loss(description: &mut StepDescription, context: &StepContext<'_>) {
-    if DropCause::of(context.step) == Some(DropCause::ReceiverDown)
-        && let Some(message) = context.step.message()
+    if context.step.drop_cause == Some(DropCause::ReceiverDown)
+        && let Some(message) = context.step.message.as_deref()
         && context.cluster.facts().is_cut(message.from(), message.to())
     {
         description.event.wording.key = "account.cut-off".into();
@@ -174,7 +154,7 @@ pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, c
     let facts = context.cluster.facts();
 
     for flight in facts.messages.iter().filter(|flight| !flight.held) {
-        let message = flight.message();
+        let message = &*flight.message;
         let leader = message.from();
         let is_awaited =
             message.kind() == heartbeat && message.to() == *node && message.epoch() >= before.epoch;
@@ -227,12 +207,12 @@ fn bug_at(moment: MomentId, context: &StepContext<'_>) -> Option<Statement> {
 
 /// Describes the event of a step without its reasons.
 pub(crate) fn describe(step: &Step, catalog: &MessageCatalog) -> String {
-    let event = match step.message() {
+    let event = match step.message.as_deref() {
         Some(message) => text(&step.event, Some(message), catalog),
         None => text_of_step(step),
     };
     let mut description = catalog.format(&event);
-    description.extend(step.loss_reason.iter().map(|lost| catalog.format(lost)));
+    description.extend(step.describe_drop().map(|cause| catalog.format(&cause)));
 
     // Warn about a command that looks like an update, but that the store does not support.
     if let (Event::Request(_, command), Some((_, after))) = (&step.event, &step.before_and_after)
@@ -287,9 +267,7 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
 
     match event {
         Event::Timeout(_, timer, _) => usual.with("timer", timer.name),
-        Event::Request(_, command) => {
-            UiText { key: request_key(command).into(), ..usual.with("command", command) }
-        }
+        Event::Request(_, command) => usual.with("command", command).reworded(request_key(command)),
         Event::Read(_, key, mode) => usual.with("key", key).with("mode", *mode),
         Event::Retry(number, _) => usual.with("number", *number),
         Event::Restore(_, backup) => usual.with("moment", backup.step),
@@ -412,7 +390,7 @@ pub(crate) fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
 
     let mut labels_and_receivers = Vec::new();
     for message in &step.sent {
-        let text = UiText { key: "event.sent".into(), arguments: sentence_values(&**message) };
+        let text = UiText::new("event.sent", sentence_values(&**message));
         labels_and_receivers.push((catalog.format(&with_article(text, catalog)), message.to()));
     }
 

@@ -16,7 +16,7 @@ pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
     let Some(moment) = timeline.moment(step) else { return false };
     let summary = &moment.summary;
     let has_changed_state = summary.changed_fields != ChangedFields::default();
-    if has_changed_state || !summary.violated_guarantees().is_empty() {
+    if has_changed_state || !summary.violated_guarantees.is_empty() {
         return false;
     }
 

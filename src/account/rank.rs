@@ -41,7 +41,7 @@ impl Impact {
         match &step.before_and_after {
             _ if is_refusal(step) => Impact::Refusal,
             Some((before, after)) if !before.has_same_state(after) => Impact::Change,
-            Some(_) if step.message().is_some_and(is_acknowledgment) => Impact::Repetition,
+            Some(_) if step.message.as_deref().is_some_and(is_acknowledgment) => Impact::Repetition,
             _ => Impact::None,
         }
     }
@@ -50,7 +50,7 @@ impl Impact {
 /// Whether a node turns down the request that it receives, with a reply or in silence.
 pub(crate) fn is_refusal(step: &Step) -> bool {
     let (Event::Deliver(_), Some(message), Some((before, after))) =
-        (&step.event, step.message(), &step.before_and_after)
+        (&step.event, step.message.as_deref(), &step.before_and_after)
     else {
         return false;
     };

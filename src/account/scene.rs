@@ -85,14 +85,14 @@ impl<'a> StepContext<'a> {
         }
 
         if matches!(self.step.event, Event::Deliver(_)) {
-            received.extend(self.step.message().filter(|message| message.to() == node));
+            received.extend(self.step.message.as_deref().filter(|message| message.to() == node));
         }
         received
     }
 
     /// Whether a later message of the same sender has arrived before this step's.
     pub(super) fn is_overtaken(&self) -> bool {
-        let Some(message) = self.step.message() else { return false };
+        let Some(message) = self.step.message.as_deref() else { return false };
         let timeline = Timeline::through(self.history, self.previous);
         let in_flight =
             self.past().map(|(_, moment)| moment).take_while(|moment| moment.step > message.sent_in_step());

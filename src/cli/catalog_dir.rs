@@ -1,9 +1,9 @@
 //! `SYNOD_CATALOG_DIR`: loads the message catalogs from a folder, so that an edited text can be tried without compiling.
 
 use crate::i18n::{self, Language};
-use crate::model::Diagnostic;
 use crate::model::decoding::decode;
 use crate::model::source_files::is_source;
+use crate::model::{Diagnostic, ErrorKind};
 use crate::storage::files;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -37,6 +37,9 @@ fn read_source(path: &Path) -> Result<&'static str, Diagnostic> {
 
     match i18n::check_source(text) {
         Ok(()) => Ok(text),
-        Err(why) => Err(Diagnostic::from_key("error.read").with("file", file).with("why", why)),
+        Err(why) => Err(Diagnostic::from_key("error.read")
+            .of_kind(ErrorKind::ReadFailed)
+            .with("file", file)
+            .with("why", why)),
     }
 }

@@ -92,7 +92,7 @@ pub fn check(paths: &[PathBuf], draft: bool, no_color: bool, catalog: &MessageCa
     report::print_error(&results.stderr);
     printed?;
 
-    if problems.iter().any(|problem| problem.kind() == ErrorKind::ReadFailed) {
+    if problems.iter().any(|problem| problem.is(ErrorKind::ReadFailed)) {
         return Ok(ExitCode::from(report::INVALID_INPUT));
     }
     Ok(if is_success { ExitCode::SUCCESS } else { ExitCode::FAILURE })
@@ -116,7 +116,7 @@ impl Results<'_> {
     /// Adds a fault as an error, or as a warning if it is a missing translation in a draft.
     fn add_problem(&mut self, checked: &CheckedFile<'_>, problem: &LessonProblem) {
         let message = describe::diagnostic(&problem.diagnostic, self.catalog);
-        let is_missing_translation = problem.diagnostic.kind() == ErrorKind::MissingTranslation;
+        let is_missing_translation = problem.diagnostic.is(ErrorKind::MissingTranslation);
         if self.are_drafts && is_missing_translation {
             let message = self.catalog.fill("check.draft", &[("what", message.into())]);
             self.add_message(checked, problem, &message, Severity::Warning);
@@ -171,7 +171,7 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
         let (lesson, report) = check::check_file(&source.bytes, search_threads);
 
         let is_valid_draft =
-            report.problems.iter().all(|problem| problem.diagnostic.kind() == ErrorKind::MissingTranslation);
+            report.problems.iter().all(|problem| problem.diagnostic.is(ErrorKind::MissingTranslation));
         let conclusions = match &lesson {
             Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::VARIANTS),
             _ => Vec::new(),

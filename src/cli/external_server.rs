@@ -216,7 +216,7 @@ fn hash(request: &str) -> u128 {
 
 /// The failure for a request that went wrong. Its second line says how to repeat the request, if the program started.
 fn request_failure(error: UiText, catalog: &MessageCatalog) -> Failure {
-    if ErrorKind::of(&error) == ErrorKind::Program(ProgramError::NotStarted) {
+    if error.error_kind == Some(ErrorKind::Program(ProgramError::NotStarted)) {
         return Diagnostic::new(error).into();
     }
     let advice = catalog.fill("written.case", &error.arguments);

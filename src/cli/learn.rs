@@ -11,7 +11,7 @@ use crate::lesson::groups;
 use crate::lesson::library::{self, library};
 use crate::lesson::{Lesson, Runner, template};
 use crate::model::text::{join, parse_number};
-use crate::model::{Diagnostic, UiText};
+use crate::model::{Diagnostic, ErrorKind, UiText, UsageError};
 use crate::progress::course;
 use crate::progress::record::Progress;
 use crate::session::CommandError;
@@ -71,7 +71,7 @@ pub fn learn(
             return super::tradeoffs::print(question, catalog);
         }
         if !lab::has_terminal() {
-            return Err(Diagnostic::from_key("error.lesson-terminal").into());
+            return Err(Diagnostic::from_key("error.lesson-terminal").of_kind(ErrorKind::NoTerminal).into());
         }
         let mut state = lab::initial_state(global, settings, catalog)?;
         crate::tui::tradeoffs::update::open(&mut state, question);
@@ -97,7 +97,7 @@ pub fn learn(
         return Err(Diagnostic::about_word("learn.watch-file", lesson.id.get_ref()).into());
     }
     if !lab::has_terminal() {
-        return Err(Diagnostic::from_key("error.lesson-terminal").into());
+        return Err(Diagnostic::from_key("error.lesson-terminal").of_kind(ErrorKind::NoTerminal).into());
     }
 
     let mut state = lab::initial_state(global, settings, catalog)?;
@@ -179,7 +179,9 @@ fn with_matches(error: Diagnostic, query: &str) -> Diagnostic {
     }
 
     let ids = found.iter().take(MAX_MATCHES).map(|card| card.id.as_str());
-    Diagnostic::about_word("usage.lesson-matches", query).with("right", join(ids, ", "))
+    Diagnostic::about_word("usage.lesson-matches", query)
+        .of_kind(ErrorKind::Usage(UsageError::Other))
+        .with("right", join(ids, ", "))
 }
 
 /// Opens a folder of lessons as a chapter, and returns its first unfinished lesson.

@@ -10,7 +10,7 @@ use super::report::{self, CommandResult, Failure, ProgressLine};
 use super::script::{self, LineReader};
 use crate::diagram::chart;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
+use crate::i18n::text_layout::{self, Alignment, width};
 use crate::measure::{Measurement, Plan, StoppedVariant, Values};
 use crate::model::{ABSENT_TEXT, Diagnostic, Distribution, UiText, text::parse_number};
 use crate::search;
@@ -152,58 +152,30 @@ fn table(
     };
     let mut header = vec![plan.varied.join(" ")];
     header.extend(headings.iter().map(|key| catalog.get(key).to_string()));
-    let rows: Vec<Vec<String>> = distributions.iter().map(cells).collect();
+    let mut rows: Vec<Vec<String>> = std::iter::once(header).chain(distributions.iter().map(cells)).collect();
 
-    let widths = column_widths(&header, &rows);
-
-    // The bars get the rest of the line.
-    let used = widths.iter().sum::<usize>() + COLUMN_GAP * widths.len();
+    // The bars are the last column, and get the rest of the line.
+    rows.iter_mut().for_each(|row| row.push(String::new()));
+    let used = width(&text_layout::table(&rows, Alignment::Numbers)[0]) + COLUMN_GAP;
     let columns = crossterm::terminal::size().map_or(COLUMNS, |(columns, _)| columns);
     let bar_width = usize::from(columns).saturating_sub(used).clamp(MIN_CHART_WIDTH, MAX_CHART_WIDTH);
 
     let seed = first_seed(plan);
     let title =
         [("runs", plan.runs.into()), ("seed", seed.into()), ("value", String::from(expression).into())];
-    let mut text = catalog.fill("measure.head", &title) + "\n\n";
-    text += &table_line(&header, &widths, "");
     // A bar is solid up to the median, and shaded from there to the 99th percentile.
-    for (row, (to_median, to_p99)) in rows.iter().zip(chart::bars(&distributions, bar_width)) {
-        let bar = glyphs.full.repeat(to_median) + &glyphs.empty.repeat(to_p99);
-        text += &table_line(row, &widths, &bar);
+    for (row, (to_median, to_p99)) in rows[1..].iter_mut().zip(chart::bars(&distributions, bar_width)) {
+        row.pop();
+        row.push(glyphs.full.repeat(to_median) + &glyphs.empty.repeat(to_p99));
     }
+    let lines = text_layout::table(&rows, Alignment::Numbers);
+    let mut text = format!("{}\n\n{}\n", catalog.fill("measure.head", &title), lines.join("\n"));
 
     let legend = chart::legend(&distributions, (glyphs.full, glyphs.empty), catalog);
     if !legend.is_empty() {
         text += &format!("\n{}\n", legend.join("\n"));
     }
     text
-}
-
-fn column_widths(header: &[String], rows: &[Vec<String>]) -> Vec<usize> {
-    let mut widths: Vec<usize> = header.iter().map(|heading| width(heading)).collect();
-    for row in rows {
-        for (column_width, cell) in widths.iter_mut().zip(row) {
-            *column_width = width(cell).max(*column_width);
-        }
-    }
-    widths
-}
-
-/// A line of the table. The first cell is aligned to the left, and the numbers to the right.
-fn table_line(cells: &[String], widths: &[usize], bar: &str) -> String {
-    let gap = " ".repeat(COLUMN_GAP);
-
-    let mut line = String::new();
-    for (index, (cell, column_width)) in cells.iter().zip(widths).enumerate() {
-        let padding = " ".repeat(column_width - width(cell));
-        if index == 0 {
-            line += &format!("{cell}{padding}{gap}");
-        } else {
-            line += &format!("{padding}{cell}{gap}");
-        }
-    }
-    line += bar;
-    format!("{}\n", line.trim_end())
 }
 
 /// The minimum, the median, the 99th percentile and the maximum. They mean nothing for booleans.

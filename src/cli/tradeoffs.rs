@@ -2,7 +2,7 @@
 
 use super::report::{self, CommandResult};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, width, wrap};
+use crate::i18n::text_layout::{Alignment, table, wrap};
 use crate::model::UiText;
 use crate::tradeoffs::{Fault, Figure, FinishedRun, Question, seconds};
 
@@ -43,12 +43,11 @@ pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandRes
 
 fn figure_lines(shown: &[Figure], record: &FinishedRun, catalog: &MessageCatalog) -> Vec<String> {
     let figures = &record.figures;
-    let mut rows: Vec<(String, String)> =
-        shown.iter().map(|figure| (figure.label(figures, catalog), figure.value(figures))).collect();
+    let mut rows: Vec<_> =
+        shown.iter().map(|figure| vec![figure.label(figures, catalog), figure.value(figures)]).collect();
     let outages = record.outages.iter().map(|(outage, span)| (outage.key(), span));
     let gaps = figures.gaps.iter().map(|gap| ("tradeoffs.mark-gap", gap));
-    rows.extend(outages.chain(gaps).map(|(key, span)| (catalog.get(key).into(), span.describe(catalog))));
+    rows.extend(outages.chain(gaps).map(|(key, span)| vec![catalog.get(key).into(), span.describe(catalog)]));
 
-    let label_width = rows.iter().map(|(label, _)| width(label)).max().unwrap_or(0);
-    rows.iter().map(|(label, value)| format!("  {}  {value}", pad(label, label_width, ""))).collect()
+    table(&rows, Alignment::Left).iter().map(|line| format!("  {line}")).collect()
 }

@@ -105,7 +105,7 @@ impl Recording {
 
         // The past is borrowed again, because it must have the same lifetime as the reply.
         let node_of = |id| past.map_or(before, |past| (past.node)(id));
-        let past = past.map(|past| KnownPast { node: &node_of, safety: past.safety() });
+        let past = past.map(|past| KnownPast { node: &node_of, safety: past.safety });
         let corrected = RecordedStep { number, before, past: past.as_ref(), received: Some(reply) };
         self.check_and_adopt(corrected, node, out);
     }
@@ -128,8 +128,8 @@ impl Recording {
         }
 
         match (request, reply) {
-            (Message::RequestVote(_), Message::VoteReply(_, granted)) => {
-                Some(Message::VoteReply(term, *granted))
+            (Message::RequestVote(_), Message::VoteReply { vote_granted: granted, .. }) => {
+                Some(Message::VoteReply { term, vote_granted: *granted })
             }
             (Message::AppendEntries(_) | Message::InstallSnapshot(_), Message::AppendReply(reply)) => {
                 Some(Message::AppendReply(AppendEntriesReply { term, ..reply.clone() }))
@@ -210,7 +210,7 @@ impl Raft {
         if state.role == Role::Candidate && state.votes.is_none() {
             self.votes_granted = received_votes;
             self.votes_granted.insert(self.id);
-            if let Some(Message::VoteReply(term, true)) = received
+            if let Some(Message::VoteReply { term, vote_granted: true }) = received
                 && let Some(voter) = out.sender
                 && *term == state.term
             {

@@ -274,7 +274,7 @@ impl LivenessMonitor {
     /// Checks that a candidate with the votes of a majority does not start another election.
     fn watch_election(&mut self, step: &CheckedStep<'_>) {
         if step.after.role == Role::Candidate
-            && let Some((voter, Message::VoteReply(term, true))) = step.received
+            && let Some((voter, Message::VoteReply { term, vote_granted: true })) = step.received
             && *term == step.after.term()
         {
             self.on_vote(voter, step);

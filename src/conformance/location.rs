@@ -1,11 +1,8 @@
 //! Positions in the files of a trace, which steps and remarks refer to.
 
-/// A file index and a line number in that file.
-pub type FileLine = (u16, u32);
-
-/// A [`FileLine`] with named fields, for use inside the crate.
+/// A line in one of the files of a trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Location {
+pub struct Location {
     /// The index of the file among those of the trace.
     pub file: u16,
     /// Counted from 1. A step that was inferred has line 0.
@@ -24,16 +21,5 @@ impl Location {
     /// The location of a step that is inferred in the same file.
     pub fn without_line(self) -> Location {
         Location { file: self.file, line: 0 }
-    }
-
-    /// The form that public fields use.
-    pub fn to_file_line(self) -> FileLine {
-        (self.file, self.line)
-    }
-}
-
-impl From<FileLine> for Location {
-    fn from((file, line): FileLine) -> Location {
-        Location { file, line }
     }
 }

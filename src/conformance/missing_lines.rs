@@ -241,6 +241,6 @@ fn term_before(step: &TraceStep, after: &RecordedState) -> u64 {
 
 /// Whether a message is a reply that a node in this term cannot have sent. A reply contains the term of its sender.
 fn is_reply_of_other_term(message: &Message, term: u64) -> bool {
-    let is_reply = matches!(message, Message::VoteReply(..) | Message::AppendReply(_));
+    let is_reply = matches!(message, Message::VoteReply { .. } | Message::AppendReply(_));
     is_reply && message.term() > 0 && message.term() != term
 }

@@ -32,7 +32,7 @@ struct NodeStep<'a> {
 
 impl NodeStep<'_> {
     fn file(self) -> u16 {
-        self.recorded.location().file
+        self.recorded.location.file
     }
 
     /// How much later its time is, in milliseconds. It is 0 if either step has none.
@@ -41,7 +41,7 @@ impl NodeStep<'_> {
     }
 
     fn assumed_after(self, earlier: NodeStep<'_>) -> AssumedOrder {
-        AssumedOrder { node: self.node, earlier: earlier.recorded.location(), step: self.number }
+        AssumedOrder { node: self.node, earlier: earlier.recorded.location, step: self.number }
     }
 }
 
@@ -115,7 +115,7 @@ impl Recording {
         let mut furthest = BTreeMap::<(NodeId, u16), Vec<NodeStep<'_>>>::new();
         for step in self.steps_with_state() {
             let steps = furthest.entry((step.node, step.file())).or_default();
-            let above = steps.partition_point(|other| other.recorded.location() <= step.recorded.location());
+            let above = steps.partition_point(|other| other.recorded.location <= step.recorded.location);
             match steps.get(above) {
                 None => steps.push(step),
                 Some(&below) if step.time_since(below) > MAX_DELAY_MS => {

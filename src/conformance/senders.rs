@@ -67,7 +67,7 @@ impl Delivery<'_> {
             Message::AppendEntries(append) => self.check_leader().or_else(|| self.check_entries(append)),
             Message::InstallSnapshot(_) if !still_leads => self.check_leader(),
             Message::RequestVote(_) => self.check_candidate(),
-            Message::VoteReply(_, true) => self.check_voter(),
+            Message::VoteReply { vote_granted: true, .. } => self.check_voter(),
             _ => None,
         }
     }

@@ -26,7 +26,7 @@ mod replication;
 pub(crate) mod requirements;
 mod transition;
 
-pub(crate) use breach::{Breach, Risk};
+pub(crate) use breach::Breach;
 pub(super) use deviations::Deviation;
 
 /// The result of checking one rule.
@@ -233,7 +233,7 @@ impl<'a> Step<'a> {
         if self.after.vote == Some(self.before.id) {
             votes.insert(self.before.id);
         }
-        if let Some((voter, Message::VoteReply(_, true))) = self.message() {
+        if let Some((voter, Message::VoteReply { vote_granted: true, .. })) = self.message() {
             votes.insert(voter);
         }
         votes

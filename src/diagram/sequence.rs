@@ -162,7 +162,7 @@ impl Row {
         }
 
         // A timer or a request has the color of the messages that it causes.
-        let message = step.message().or(step.sent.first().map(|sent| &**sent));
+        let message = step.message.as_deref().or(step.sent.first().map(|sent| &**sent));
         Some(Row {
             steps: Some(span),
             mark,
@@ -192,7 +192,7 @@ impl Row {
     /// A message that has not arrived yet.
     pub fn in_flight(flight: &AnyInFlight, facts: &Facts, catalog: &MessageCatalog) -> Row {
         let catalog = catalog.language.with_detail(false).catalog();
-        let message = flight.message();
+        let message = &*flight.message;
         Row {
             steps: None,
             mark: Mark::Message(Arrow::of(message, Fate::InFlight)),
@@ -242,7 +242,7 @@ impl Arrow {
 impl Mark {
     /// What the last step of a row draws on the lanes.
     fn of(step: &Step, row: Span, down: NodeSet) -> Mark {
-        let Some(message) = step.message() else {
+        let Some(message) = step.message.as_deref() else {
             return match step.event.node() {
                 Some(node) => Mark::Node(node, NodeEvent::of(&step.event)),
                 None => Mark::Cluster,

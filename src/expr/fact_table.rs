@@ -78,18 +78,18 @@ fn cut_off_nodes(facts: &Facts) -> Datum {
 
 /// The commands that clients were told are committed, sorted and without duplicates.
 fn acknowledged_commands(facts: &Facts) -> Datum {
-    let entries = facts.safety().acknowledged().entries();
+    let entries = facts.safety.acknowledged.entries();
     let commands: BTreeSet<_> = entries.into_iter().filter_map(|(_, entry)| entry.command).collect();
     list(commands)
 }
 
 fn violated_guarantees(facts: &Facts) -> Datum {
-    list(facts.safety().violations.iter().map(|violation| violation.guarantee))
+    list(facts.safety.violations.iter().map(|violation| violation.guarantee))
 }
 
 /// The rules that some node has followed in this run. The history has one bit for each rule of the protocol.
 fn rules_applied(facts: &Facts) -> Datum {
-    let applied_bits = facts.safety().applied_rules;
+    let applied_bits = facts.safety.applied_rules;
     let mut names = Vec::new();
     for (index, rule) in facts.profile.rules.iter().enumerate() {
         if applied_bits & (1 << index) != 0 {
@@ -242,7 +242,7 @@ pub fn lookup<'a>(facts: &'a Facts, name: &str, arguments: &[Value<'a>]) -> Opti
     let fact = definitions.find(|definition| definition.signature.name == name);
     let datum = match fact.map(|fact| &fact.source) {
         Some(FactSource::State(read)) => read(facts),
-        Some(FactSource::SafetyHistory(read)) => read(facts.safety()),
+        Some(FactSource::SafetyHistory(read)) => read(&facts.safety),
         Some(FactSource::Call(read)) => {
             let [argument] = arguments else { return None };
             read(facts, &as_datum(argument)?)?

@@ -24,7 +24,7 @@ use super::syntax::{
 };
 use super::value::Value;
 use super::{MAX_TOKENS, fact_table};
-use crate::model::{Diagnostic, FactSignature, NodeId, Profile, text};
+use crate::model::{Diagnostic, ErrorKind, FactSignature, NodeId, Profile, text};
 use std::collections::BTreeSet;
 
 /// The maximum nesting depth, well within a thread's stack size.
@@ -345,7 +345,9 @@ impl<'t> Parser<'t> {
 
         let looks_like_node = token.text.strip_prefix('n').and_then(text::parse_number).is_some();
         if looks_like_node {
-            Err(error_at(token, "error.node").with("last", NodeId::all(self.nodes).next_back()))
+            Err(error_at(token, "error.node")
+                .of_kind(ErrorKind::UnknownNode)
+                .with("last", NodeId::all(self.nodes).next_back()))
         } else {
             Err(self.unknown_fact(token.text).at_column(token.at))
         }

@@ -305,7 +305,7 @@ impl ValueType {
             "timers" => profile.timers.iter().map(|timer| timer.name).collect(),
             "kinds" => profile.message_kinds.iter().map(|kind| kind.script_name).collect(),
             "types" => profile.message_kinds.iter().map(|kind| kind.trace_name).collect(),
-            "ways to read" => profile.read_modes.to_vec(),
+            "ways to read" => profile.read_mode_names(),
             // Other types list their values in quotes, as in `'read' or 'write'`.
             kind => quoted_parts(kind),
         }

@@ -256,7 +256,7 @@ impl fmt::Display for Value<'_> {
             Value::Ballot(ballot) => ballot.fmt(f),
             Value::Node(node) => node.id.fmt(f),
             Value::Message(flight) => {
-                let message = flight.message();
+                let message = &*flight.message;
                 write!(
                     f,
                     "{} {}>{} {}",

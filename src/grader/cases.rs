@@ -176,7 +176,8 @@ impl CaseCollector {
 
     /// Remembers which messages a step has sent, and makes a case of it if it belongs to the level.
     fn observe(&mut self, observed: &ObservedStep<'_>, source: CaseSource) {
-        let cause = observed.step.message().and_then(|message| self.senders.get(&message.id())).cloned();
+        let cause =
+            observed.step.message.as_deref().and_then(|message| self.senders.get(&message.id())).cloned();
         let captured = self.record_sender(observed, cause.clone());
         if !(self.level.includes)(observed) {
             return;
@@ -304,7 +305,7 @@ pub(crate) fn violation(step: &Step) -> Option<&Reason> {
 
 /// Whether the server gave no valid response.
 pub(crate) fn is_failure(reason: &Reason) -> bool {
-    reason.program_error().is_some()
+    reason.program_error.is_some()
 }
 
 impl TestCase {

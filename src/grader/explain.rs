@@ -8,7 +8,6 @@
 //! ```
 
 use super::cases::{is_failure, violation};
-use crate::conformance::spec::Risk;
 use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED_RULE_TEXT;
@@ -78,9 +77,9 @@ fn describe_rule(reason: &Reason, profile: &Profile, catalog: &MessageCatalog) -
         [("rule", catalog.fill(&key, &[]).into()), ("cite", String::from(reason.rule.citation).into())];
     let mut lines = vec![catalog.fill("try.rule", &values)];
     if is_requirement {
-        lines.push(catalog.fill(Risk::of(reason).key(), &[]));
+        lines.push(catalog.fill(reason.risk.key(), &[]));
     }
-    if Risk::of(reason).is_unsafe() && counts_quorum(reason.rule) {
+    if reason.risk.is_unsafe() && counts_quorum(reason.rule) {
         lines.push(catalog.fill("spec.overlap", &[]));
     }
     lines

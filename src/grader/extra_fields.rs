@@ -75,7 +75,7 @@ fn sender_input(cause: &Situation, subject: &ServerUnderTest<'_>) -> Option<Send
 /// Lets the server handle `input`, and returns its version of the message that arrives in the request `delivery`.
 fn sent_message(input: &Value, delivery: &Value, subject: &ServerUnderTest<'_>) -> Option<Value> {
     let sender = input["me"].as_str()?.parse().ok()?;
-    let response = subject.program().run_step(sender, &input.to_string()).ok()?;
+    let response = subject.program.run_step(sender, &input.to_string()).ok()?;
     let response: Value = serde_json::from_str(&response).ok()?;
 
     let mut messages = response["sent"].as_array()?.iter();

@@ -7,7 +7,7 @@ use std::sync::Arc;
 /// The server under test.
 pub(crate) struct ServerUnderTest<'a> {
     start: &'a dyn Fn() -> Arc<dyn ExternalProgram>,
-    pub(super) program: Arc<dyn ExternalProgram>,
+    pub(crate) program: Arc<dyn ExternalProgram>,
     /// The types of messages to which it is known to add fields.
     pub(super) extended_types: BTreeSet<String>,
 }
@@ -18,10 +18,6 @@ impl<'a> ServerUnderTest<'a> {
         ServerUnderTest { start, program: start(), extended_types: BTreeSet::new() }
     }
 
-    pub(crate) fn program(&self) -> &Arc<dyn ExternalProgram> {
-        &self.program
-    }
-
     pub(super) fn adds_fields_to(&self, message_type: &str) -> bool {
         self.extended_types.contains(message_type)
     }
@@ -29,7 +25,7 @@ impl<'a> ServerUnderTest<'a> {
     /// Restarts the server if it has crashed. Returns false if it has failed in a way that a restart does not fix.
     pub(super) fn recover(&mut self) -> bool {
         let Some(failure) = self.program.first_error() else { return true };
-        let has_crashed = matches!(ErrorKind::of(&failure), ErrorKind::Program(ProgramError::Exited { .. }));
+        let has_crashed = matches!(failure.error_kind, Some(ErrorKind::Program(ProgramError::Exited { .. })));
         if has_crashed {
             self.program = (self.start)();
         }

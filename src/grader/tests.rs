@@ -6,7 +6,7 @@ use super::runner;
 use super::subject::ServerUnderTest;
 use super::{cluster, levels};
 use crate::i18n::Language;
-use crate::model::{ExternalProgram, NodeId, UiText};
+use crate::model::{ErrorKind, ExternalProgram, NodeId, ProgramError, UiText};
 use crate::session::Session;
 use crate::sim::Step;
 use crate::what_if::Budget;
@@ -216,7 +216,10 @@ impl ExternalProgram for PythonServer {
 
     fn first_error(&self) -> Option<UiText> {
         if self.has_exited.load(Ordering::Relaxed) {
-            Some(UiText::plain("written.ended-silently"))
+            Some(
+                UiText::plain("written.ended-silently")
+                    .of_kind(ErrorKind::Program(ProgramError::Exited { has_message: false })),
+            )
         } else {
             None
         }
@@ -284,7 +287,7 @@ impl Grading {
             }
         }
 
-        let failure = cluster_failure(suite.protocol, subject.program().clone(), steps)?;
+        let failure = cluster_failure(suite.protocol, subject.program.clone(), steps)?;
         Some((suite.levels.len() + 1, failure))
     }
 

@@ -2,7 +2,7 @@
 //!
 //! All widths are in terminal columns. A Chinese character takes two of them.
 
-use crate::model::text::longest_prefix;
+use crate::model::text::{join, longest_prefix};
 use unicode_linebreak::{BreakOpportunity, linebreaks};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
@@ -47,6 +47,41 @@ pub fn pad(text: &str, columns: usize, ellipsis: &str) -> String {
     let blanks = columns.saturating_sub(width(&text));
     text.push_str(&" ".repeat(blanks));
     text
+}
+
+/// How the cells of a table stand in their columns.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Alignment {
+    /// All cells begin at the left.
+    Left,
+    /// The first cell is a label at the left, and the others are numbers at the right.
+    Numbers,
+}
+
+/// The lines of a table. The last cell of a row is not measured, so an error in place of several cells widens no column.
+pub fn table(rows: &[Vec<String>], alignment: Alignment) -> Vec<String> {
+    const GAP: &str = "  ";
+
+    let mut widths = vec![0; rows.iter().map(Vec::len).max().unwrap_or(0)];
+    for (_, measured) in rows.iter().filter_map(|row| row.split_last()) {
+        for (column_width, cell) in widths.iter_mut().zip(measured) {
+            *column_width = width(cell).max(*column_width);
+        }
+    }
+
+    let line = |row: &Vec<String>| {
+        let cells = row.iter().zip(&widths).enumerate().map(|(index, (cell, column_width))| {
+            let is_last = index + 1 == row.len();
+            let blanks = " ".repeat(if is_last { 0 } else { column_width - width(cell) });
+            if index > 0 && alignment == Alignment::Numbers {
+                blanks + cell
+            } else {
+                format!("{cell}{blanks}")
+            }
+        });
+        join(cells, GAP).trim_end().to_string()
+    };
+    rows.iter().map(line).collect()
 }
 
 /// Wraps a text by the rules of Unicode. A word is cut only if it is wider than a line.

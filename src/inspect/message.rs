@@ -75,7 +75,7 @@ impl Comparison {
 impl MessageReport {
     /// Inspects a message that is in flight at the history's current moment.
     pub fn of(flight: &AnyInFlight, history: &History) -> MessageReport {
-        let message = flight.message();
+        let message = &*flight.message;
         let receiver = history.cluster().node(message.to());
         let guide = Guide::of(receiver.profile);
 
@@ -99,7 +99,7 @@ impl MessageReport {
                 comparison: Some(check),
             });
         }
-        MessageReport { message: flight.shared_message(), fields, prediction: Some(prediction) }
+        MessageReport { message: flight.message.clone(), fields, prediction: Some(prediction) }
     }
 
     /// Removes everything that tells what the receiver will do.
@@ -133,7 +133,7 @@ pub(crate) fn fields_only(
 
 fn title(message: &dyn AnyEnvelope, receivers: NodeSet, catalog: &MessageCatalog) -> String {
     // Scripts name the reply to `vote` `vote-reply`.
-    let script_name = message.kind().script_name();
+    let script_name = message.kind().script_name;
     let (key, request) = match script_name.strip_suffix("-reply") {
         Some(request) => ("inspect.reply-title", request),
         None if is_heartbeat(message) && script_name != "heartbeat" => {

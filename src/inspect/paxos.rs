@@ -187,7 +187,7 @@ fn compare_ballot(message: &dyn AnyEnvelope, receiver: &NodeFacts) -> Option<Com
 /// with its `decision`.
 fn acceptances(learner: &NodeFacts, tally: &Field, key: u64, decision: Datum) -> Option<Comparison> {
     let is_counted =
-        |node: &NodeId| (tally.read)(learner.any_state(), Selector::NodeInEpoch(*node, key)).is_truthy();
+        |node: &NodeId| (tally.read)(&*learner.state, Selector::NodeInEpoch(*node, key)).is_truthy();
     let counted: NodeSet = NodeId::all(MAX_NODES).filter(is_counted).collect();
     (decision == Datum::Nothing).then(|| Comparison::with("inspect.name.acceptances", counted))
 }

@@ -25,7 +25,7 @@ impl Prediction {
         };
 
         let facts = history.cluster().facts();
-        let link = (flight.message().from(), flight.message().to());
+        let link = (flight.message.from(), flight.message.to());
         let is_slow = facts.slow_links.iter().any(|(slowed, _)| *slowed == link);
         let is_waiting = is_slow && !flight.held && flight.due > facts.time;
         Prediction { result, delay_ms: is_waiting.then(|| flight.due - facts.time) }
@@ -79,7 +79,7 @@ impl Prediction {
 
 /// Delivers a message as the lab does, even if it is held.
 fn deliver(flight: &AnyInFlight, cluster: &mut dyn Simulation) -> Result<Step, Refusal> {
-    let id = flight.message().id();
+    let id = flight.message.id();
     if flight.held {
         cluster.apply(&Event::Release(id), cluster.time())?;
     }
@@ -88,7 +88,7 @@ fn deliver(flight: &AnyInFlight, cluster: &mut dyn Simulation) -> Result<Step, R
 
 /// Why a message that the cluster refuses to deliver cannot arrive.
 fn obstacle(flight: &AnyInFlight, cluster: &dyn Simulation) -> UiText {
-    let message = flight.message();
+    let message = &*flight.message;
     let receiver = cluster.node(message.to());
     let key = if !receiver.up {
         "inspect.receiver-down"

@@ -7,8 +7,8 @@
 use crate::catalog::{SCHEMA, TraceReader};
 use crate::conformance::{LinePreview, Renames, TraceClock, has_damaged_field, is_header};
 use crate::i18n::Language;
-use crate::model::Diagnostic;
 use crate::model::decoding::{Decoded, decode};
+use crate::model::{Diagnostic, ErrorKind};
 use crate::session::describe;
 use crate::storage::files::{self, Kind};
 use crate::storage::lines::{Lines, MAX_LINE_BYTES};
@@ -55,7 +55,7 @@ fn read_error(name: &str, line: usize, error: &io::Error) -> TraceNote {
     TraceNote {
         file: name.into(),
         line,
-        diagnostic: Box::new(files::io_error("error.read", name, error)),
+        diagnostic: Box::new(files::read_error(name, error)),
         prevents_checks: true,
     }
 }
@@ -298,7 +298,7 @@ impl TraceFile {
         if self.is_truncated {
             notes.push(TraceNote {
                 prevents_checks: false,
-                ..self.note(Diagnostic::from_key("error.record-cut"))
+                ..self.note(Diagnostic::from_key("error.record-cut").of_kind(ErrorKind::PartialLine))
             });
         }
         if self.skipped_count > 0 {

@@ -104,13 +104,12 @@ fn names_format(lesson: &Lesson) -> bool {
 
 /// The format of the oldest release that knew all keys of the lesson.
 fn oldest_format(lesson: &Lesson) -> RunFormat {
-    let Some(late) = lesson.file.late.get() else { return RunFormat::V1 };
-    let has_citation = late.exam.as_ref().is_some_and(|exam| exam.cite.is_some());
-    if late.extras.iter().any(|extras| extras.mission.is_some() || !extras.start.is_empty()) {
+    let has_citation = lesson.exam.as_ref().is_some_and(|exam| exam.cite.is_some());
+    if lesson.tasks.iter().any(|task| task.mission.is_some() || !task.start.is_empty()) {
         RunFormat::V4
-    } else if has_citation || !late.timeouts.is_empty() {
+    } else if has_citation || lesson.tasks.iter().any(|task| task.shows_timeouts) {
         RunFormat::V3
-    } else if late.exam.is_some() || !late.topic.is_empty() {
+    } else if lesson.exam.is_some() || !lesson.topic.is_empty() {
         RunFormat::V2
     } else {
         RunFormat::V1
@@ -147,7 +146,7 @@ impl Trial {
 
         let problems = read_problems.len() + check(&lesson, WITHOUT_SEARCHES).problems.len();
         let misfit = Misfit { stops_early: stopped.is_some(), faults: problems };
-        Some(Trial { format, misfit, fingerprint: fingerprint(play.played_tasks()) })
+        Some(Trial { format, misfit, fingerprint: fingerprint(&play.played_tasks) })
     }
 }
 

@@ -4,7 +4,7 @@
 //! In a *chained* mission, a goal can speak of the run since the previous one, and going back reopens it. In any other,
 //! a goal tests one state and stays reached.
 
-use super::file::Mission;
+use super::format::Mission;
 use super::format::{Lesson, TaskKind};
 use crate::model::{Event, Facts};
 use crate::sim::script::ScriptCommand;
@@ -23,7 +23,7 @@ impl Lesson {
     }
 
     pub(crate) fn mission(&self, task: usize) -> Option<&Mission> {
-        self.extras(task)?.mission.as_deref()
+        self.tasks.get(task)?.mission.as_deref()
     }
 
     /// The index of the mission whose winning moves the task with this index replays.

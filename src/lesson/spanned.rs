@@ -79,12 +79,8 @@ pub struct SpannedExpr {
 }
 
 impl SpannedExpr {
-    pub(super) fn compiled(&self) -> &CompiledExpr {
-        &self.compiled
-    }
-
     /// Whether the expression holds in a state. False if it cannot be evaluated there.
     pub fn is_true(&self, facts: &Arc<Facts>) -> bool {
-        self.compiled().holds(facts).unwrap_or(false)
+        self.compiled.holds(facts).unwrap_or(false)
     }
 }

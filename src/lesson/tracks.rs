@@ -70,7 +70,7 @@ pub(crate) struct ExamAnswer {
 
 impl ExamAnswer {
     pub fn exam(&self) -> &Exam {
-        self.lesson.exam().expect("only lessons that have an answer are listed")
+        self.lesson.exam.as_ref().expect("only lessons that have an answer are listed")
     }
 }
 
@@ -112,7 +112,7 @@ pub(crate) fn answers() -> &'static [ExamAnswer] {
         for subject in &tracks().subjects {
             for card in subject.lessons.iter().filter_map(|id| card(id)) {
                 let lesson = card.lesson();
-                if lesson.exam().is_some() {
+                if lesson.exam.is_some() {
                     answers.push(ExamAnswer { subject: &subject.name, card, lesson });
                 }
             }

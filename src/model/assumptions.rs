@@ -31,12 +31,12 @@ impl BrokenAssumption {
 impl Facts {
     /// Whether the run has had no [`BrokenAssumption`] and no violation, so that the protocol's guarantees can be relied on.
     pub(crate) fn assumptions_hold(&self) -> bool {
-        self.broken_assumption().is_none() && self.safety().violations.is_empty()
+        self.broken_assumption().is_none() && self.safety.violations.is_empty()
     }
 
     /// A bug that is injected now, or else the first lapse of the run. A secret setup may have any bug.
     pub(crate) fn broken_assumption(&self) -> Option<BrokenAssumption> {
-        let may_have_bug = self.config.hides_bugs || !self.injected_bugs().is_empty();
-        if may_have_bug { Some(BrokenAssumption::NonstandardNodes) } else { self.safety().lapse }
+        let may_have_bug = self.config.hides_bugs || !self.injected_bugs.is_empty();
+        if may_have_bug { Some(BrokenAssumption::NonstandardNodes) } else { self.safety.lapse }
     }
 }

@@ -3,7 +3,7 @@
 //! An error is built in steps. The code that finds it names the problem and perhaps a correction, and the parser that
 //! called that code adds the column with [`Diagnostic::at_column`].
 
-use super::{Datum, UiText};
+use super::{Datum, ErrorKind, UiText};
 
 /// An error in user input, such as a command, a name or a file.
 ///
@@ -46,9 +46,19 @@ impl Diagnostic {
             .suggest_nearest(word, candidates)
     }
 
-    /// Returns the message.
-    pub(crate) fn message(&self) -> &UiText {
-        &self.message
+    /// Says what the error is about.
+    pub(crate) fn of_kind(self, kind: ErrorKind) -> Diagnostic {
+        Diagnostic { message: self.message.of_kind(kind), ..self }
+    }
+
+    /// Whether the error is of this kind.
+    pub(crate) fn is(&self, kind: ErrorKind) -> bool {
+        self.kind() == Some(kind)
+    }
+
+    /// What the error is about, if some caller treats it specially.
+    pub(crate) fn kind(&self) -> Option<ErrorKind> {
+        self.message.error_kind
     }
 
     /// Adds an argument to the message.

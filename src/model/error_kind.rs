@@ -1,9 +1,6 @@
 //! The kinds of errors that some caller treats specially.
 //!
-//! A [`Diagnostic`], a refusal and a [`Reason`] are public types that identify an error only by the catalog key of its
-//! message. This is the one place that reads such a key, so that a renamed message cannot silently change what happens.
-
-use super::{Diagnostic, Reason, UiText};
+//! The code that finds an error gives its message a kind with [`UiText::of_kind`](super::UiText::of_kind).
 
 /// What an error or a warning is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +42,6 @@ pub(crate) enum ErrorKind {
 
     Usage(UsageError),
     Program(ProgramError),
-    Other,
 }
 
 /// What is wrong with a command line.
@@ -68,80 +64,4 @@ pub(crate) enum ProgramError {
     /// It has sent entries that are not in its log.
     BeyondLog,
     Other,
-}
-
-impl ErrorKind {
-    /// The kind of the error with this message.
-    pub(crate) fn of(message: &UiText) -> ErrorKind {
-        ErrorKind::of_key(&message.key)
-    }
-
-    fn of_key(key: &str) -> ErrorKind {
-        match key {
-            "error.read" => ErrorKind::ReadFailed,
-            "error.write" => ErrorKind::WriteFailed,
-            "error.terminal" | "error.lesson-terminal" | "error.dumb" => ErrorKind::NoTerminal,
-            "kept.unreadable" => ErrorKind::ProgressDamaged,
-            "kept.newer" => ErrorKind::ProgressTooNew,
-
-            "error.verb" => ErrorKind::UnknownVerb,
-            "error.node" => ErrorKind::UnknownNode,
-            "error.bug" => ErrorKind::UnknownBug,
-            "error.option" => ErrorKind::UnknownOption,
-            "error.missing" | "error.too-much" | "error.route" | "error.number" | "error.count"
-            | "error.own-link" | "error.place" | "error.two-groups" => ErrorKind::BadArgument,
-            "refusal.nothing" => ErrorKind::NoMessage,
-            "refusal.nothing-of-kind" => ErrorKind::NoMessageOfKind,
-            "compare.ended" => ErrorKind::BranchEnded,
-
-            "check.no-language" => ErrorKind::MissingTranslation,
-            "check.claim"
-            | "check.claim-unused"
-            | "check.many-true"
-            | "check.no-aim"
-            | "check.no-so"
-            | "check.no-why"
-            | "check.none-true"
-            | "check.other"
-            | "check.silent"
-            | "check.source-unused" => ErrorKind::MissingPart,
-            "check.long-run" | "check.long-lesson" | "check.many-messages" => ErrorKind::OverBudget,
-
-            "error.record-cut" => ErrorKind::PartialLine,
-            "error.record-order" => ErrorKind::LinesOutOfOrder,
-            "error.record-renumbered" => ErrorKind::IndexesRenumbered,
-            "error.record-zero" => ErrorKind::FieldsTakenForZero,
-
-            "usage.command" => ErrorKind::Usage(UsageError::UnknownCommand),
-            "usage.argument" => ErrorKind::Usage(UsageError::UnknownArgument),
-            "usage.is-script" | "usage.is-trace" | "usage.is-history" | "usage.is-progress"
-            | "usage.is-lesson" => ErrorKind::Usage(UsageError::WrongFile),
-            _ if key.starts_with("usage.") => ErrorKind::Usage(UsageError::Other),
-
-            "written.no-start" => ErrorKind::Program(ProgramError::NotStarted),
-            "written.ended" => ErrorKind::Program(ProgramError::Exited { has_message: true }),
-            "written.ended-silently" => ErrorKind::Program(ProgramError::Exited { has_message: false }),
-            "written.beyond-log" => ErrorKind::Program(ProgramError::BeyondLog),
-            _ if key.starts_with("written.") => ErrorKind::Program(ProgramError::Other),
-
-            _ => ErrorKind::Other,
-        }
-    }
-}
-
-impl Diagnostic {
-    /// What the error is about.
-    pub(crate) fn kind(&self) -> ErrorKind {
-        ErrorKind::of(&self.message)
-    }
-}
-
-impl Reason {
-    /// Why an external program has given no valid response, if that is what the reason records.
-    pub(crate) fn program_error(&self) -> Option<ProgramError> {
-        match ErrorKind::of_key(self.text_name()) {
-            ErrorKind::Program(error) => Some(error),
-            _ => None,
-        }
-    }
 }

@@ -43,11 +43,11 @@ pub fn message_label(
     brief: &dyn Fn(&Datum) -> String,
 ) -> UiText {
     let kind = message.kind();
-    let mut key = format!("message.{}.{}", profile.name, kind.script_name());
+    let mut key = format!("message.{}.{}", profile.name, kind.script_name);
     let mut values = Vec::new();
 
     for (name, value) in message.fields() {
-        let is_outcome = name == kind.outcome_field();
+        let is_outcome = name == kind.outcome_field;
         if is_outcome {
             key.push_str(if is_positive(&value) { "-yes" } else { "-no" });
             let is_rejection = value == Datum::Flag(false);
@@ -57,7 +57,7 @@ pub fn message_label(
         }
         values.push((name, field_label(name, &value, brief).into()));
     }
-    UiText { key: key.into(), arguments: values }
+    UiText::new(key, values)
 }
 
 /// Formats one field of a message.

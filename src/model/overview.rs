@@ -18,6 +18,7 @@ mod observation;
 mod rival;
 mod slots;
 mod status;
+mod summary;
 mod table;
 
 pub(crate) use generic::{generic_changes, log_grid, store_cell, was_just_acknowledged};
@@ -28,6 +29,7 @@ pub(crate) use rival::{Candidacy, RivalStatus};
 pub use slots::{ReplyBoxGroup, ReplyBoxes, ReplyBoxesState};
 pub use status::AwaitedNodes;
 pub(crate) use status::{AwaitedReply, MessagePattern, RoundMessages, Tally, WaitingFor};
+pub use summary::{MinorFact, SummaryFact};
 pub(crate) use table::ReplacedEntry;
 pub use table::{BallotSummary, Grid, GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile};
 pub(crate) use table::{CardKind, TileShortForm};
@@ -39,7 +41,6 @@ const GRID_CONTEXT: u64 = 4;
 
 /// What an [`Overview`] is computed from.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct OverviewInput<'a> {
     /// The state of the cluster.
     pub facts: &'a Facts,
@@ -121,10 +122,9 @@ impl<'a> OverviewInput<'a> {
 
 /// The rounds in progress and the state of every node.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Overview {
     /// The main facts for a status line, such as the term and the leader.
-    pub summary: Vec<UiText>,
+    pub summary: Vec<SummaryFact>,
     /// The rounds, with the most relevant one last.
     pub rounds: Vec<TrackedRound>,
     /// The nodes.
@@ -133,7 +133,6 @@ pub struct Overview {
 
 /// One run through a protocol's phases: an election, a ballot, the replication of an entry or a transaction.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct TrackedRound {
     /// What the round is about.
     pub title: UiText,
@@ -286,7 +285,7 @@ impl TrackedRound {
     /// Like [`TrackedRound::stuck`], with a whole sentence. The text `label` takes the same arguments.
     #[must_use]
     pub(crate) fn stuck_with_sentence(self, label: &'static str, sentence: UiText) -> TrackedRound {
-        let label = UiText { key: label.into(), arguments: sentence.arguments.clone() };
+        let label = UiText::new(label, sentence.arguments.clone());
         TrackedRound { stall_sentence: Some(sentence), ..self.stuck(label) }
     }
 
@@ -333,7 +332,6 @@ impl TrackedRound {
 
 /// Whether a round is still running.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub enum RoundState {
     /// The round has not started.
     NotStarted,
@@ -348,7 +346,6 @@ pub enum RoundState {
 
 /// Progress toward the quorum that ends a phase.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct QuorumProgress {
     /// The catalog key of the text, which takes the arguments `have`, `missing` and `all`.
     pub text_key: &'static str,
@@ -358,7 +355,6 @@ pub struct QuorumProgress {
 
 /// The number of nodes that have agreed, and the number needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct QuorumCount {
     /// The number of nodes that have agreed.
     pub agreed: usize,
@@ -433,7 +429,6 @@ impl QuorumProgress {
 
 /// Whether something is good news, bad news or neither.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Tone {
     /// Nothing special.
     #[default]
@@ -448,7 +443,6 @@ pub enum Tone {
 
 /// Something that a node has done, in a few words.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ChangeSummary {
     /// The text. It names the acting nodes by the argument `names`.
     pub text: UiText,

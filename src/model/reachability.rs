@@ -43,14 +43,14 @@ impl Facts {
 
     /// Whether a message in flight is neither delayed nor blocked.
     pub(crate) fn can_arrive(&self, flight: &AnyInFlight) -> bool {
-        !flight.held && self.can_deliver(flight.message().from(), flight.message().to())
+        !flight.held && self.can_deliver(flight.message.from(), flight.message.to())
     }
 
     /// Whether a message to or from this node can arrive.
     #[cfg(feature = "screen")]
     pub(crate) fn has_traffic(&self, node: NodeId) -> bool {
         let mut arriving = self.messages.iter().filter(|flight| self.can_arrive(flight));
-        arriving.any(|flight| flight.message().from() == node || flight.message().to() == node)
+        arriving.any(|flight| flight.message.from() == node || flight.message.to() == node)
     }
 
     /// Whether any link is cut.
@@ -141,7 +141,7 @@ impl Facts {
 
     fn describe_reach(&self, reach: Reach, key: &'static str, joint_key: &'static str) -> UiText {
         if let Some(joint) = self.joint_to_blame(reach) {
-            return UiText { key: joint_key.into(), arguments: joint.name_arguments().into() };
+            return UiText::new(joint_key, joint.name_arguments().into());
         }
 
         let Reach { voters, reached } = reach;

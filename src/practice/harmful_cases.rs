@@ -24,7 +24,6 @@ const MAX_ATTEMPTS: u64 = 12;
 
 /// The consequences of a wrong answer.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Aftermath {
     /// The consequence in the case itself.
     pub here: Consequence,

@@ -255,7 +255,7 @@ fn next_event(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Opt
     let disturbance = match pick_weighted(rng, &DISTURBANCES) {
         Disturbance::Request => (setting.random_request)(rng, sim),
         Disturbance::DropOldestMessage => {
-            sim.messages_in_flight().first().map(|oldest| Event::Drop(oldest.message().id()))
+            sim.messages_in_flight().first().map(|oldest| Event::Drop(oldest.message.id()))
         }
         Disturbance::CrashLeader => crash_of_leader(rng, sim),
         Disturbance::Restart => first_node_down(sim).map(Event::Restart),

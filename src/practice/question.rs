@@ -14,7 +14,6 @@ use std::sync::Arc;
 
 /// A question in a round or on an exam sheet. Exactly one of its answers is right.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Question {
     /// The learner plays one node.
     Node(Arc<PracticeCase>),

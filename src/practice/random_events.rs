@@ -80,7 +80,7 @@ fn request_or_timeout(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation
 /// The oldest message in flight, or one time in three any of them.
 fn random_message(rng: &mut Rng, flights: &[AnyInFlight]) -> Option<MessageId> {
     let index = if rng.below(3) == 0 { rng.below(flights.len().max(1)) } else { 0 };
-    flights.get(index).map(|flight| flight.message().id())
+    flights.get(index).map(|flight| flight.message.id())
 }
 
 /// Fires any armed timer of a running node.

@@ -153,7 +153,7 @@ impl ApplicableQuestion {
         step: &Step,
     ) -> Candidate {
         let node_count = usize::from(setup.config.nodes);
-        let view = NodeView { me: &self.me, event, message: step.message(), node_count };
+        let view = NodeView { me: &self.me, event, message: step.message.as_deref(), node_count };
         Candidate {
             setting: self.setting,
             setup: setup.clone(),
@@ -182,7 +182,7 @@ impl Arrival {
     pub(super) fn new(event: &Event, flights: &[AnyInFlight]) -> Option<Arrival> {
         match event {
             Event::Deliver(id) => {
-                let message = flights.iter().find(|flight| flight.message().id() == *id)?.shared_message();
+                let message = flights.iter().find(|flight| flight.message.id() == *id)?.message.clone();
                 if message.from() == message.to() {
                     return None;
                 }

@@ -99,7 +99,7 @@ impl Observer<'_> {
         let Some(arrival) = Arrival::new(event, &before.messages_in_flight()) else { return };
         let me = before.node(arrival.node);
         let node_count = usize::from(self.setup.config.nodes);
-        let view = NodeView { me: &me, event, message: step.message(), node_count };
+        let view = NodeView { me: &me, event, message: step.message.as_deref(), node_count };
 
         let mut traps = Vec::new();
         for question in self.setting.questions {

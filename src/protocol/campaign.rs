@@ -24,7 +24,7 @@ pub(crate) enum Campaign {
 
 impl Campaign {
     pub fn of(node: &NodeFacts) -> Option<Campaign> {
-        let state = node.up.then(|| node.any_state())?;
+        let state = node.up.then(|| &*node.state)?;
         if let Some(raft) = state.downcast_ref::<Raft>() {
             if raft.is_prevoting() {
                 return Some(Campaign::PreVote { term: raft.term(), number: raft.disk.prevote_seq });
@@ -41,7 +41,7 @@ impl Campaign {
 
     /// The replies that a node has counted in its campaign, unless it has become the leader.
     pub fn tally(node: &NodeFacts, facts: &Facts) -> Option<Tally> {
-        let state = node.any_state();
+        let state = &*node.state;
         if let Some(raft) = state.downcast_ref() {
             return raft::explain::status::election_tally(raft, facts);
         }

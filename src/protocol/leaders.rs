@@ -12,7 +12,7 @@ static LEADERSHIPS: [&Leadership; 3] =
 /// Whether a message shows that its sender leads.
 pub(crate) fn is_sent_only_by_leader(message: &dyn AnyEnvelope) -> bool {
     let mut signs = LEADERSHIPS.iter().flat_map(|leadership| leadership.leader_messages);
-    signs.any(|kind| kind.script_name() == message.kind().script_name())
+    signs.any(|kind| kind.script_name == message.kind().script_name)
 }
 
 /// Whether a node that follows this rule may have heard from no leader, or have lost a ballot.

@@ -11,10 +11,6 @@ pub fn facts<P: Protocol>(
     timers: Vec<(&'static Timer, u64)>,
     node: Arc<P>,
 ) -> NodeFacts {
-    let status = if up {
-        node.status()
-    } else {
-        RoleStatus { activity: Activity::Down, role_key: "role.down", epoch: 0 }
-    };
+    let status = if up { node.status() } else { RoleStatus::new(Activity::Down, "role.down", 0) };
     NodeFacts { id, up, paused: false, timers, status, epoch: node.epoch(), profile: P::PROFILE, state: node }
 }

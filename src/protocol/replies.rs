@@ -100,7 +100,7 @@ impl Replies {
 
         // The state also tells of agreements whose messages are unknown. A duplicated request may get both answers.
         let agreed = tally.counted.union(tally.voters_in_flight(source.facts));
-        let in_flight = source.facts.messages.iter().map(|flight| flight.message());
+        let in_flight = source.facts.messages.iter().map(|flight| &*flight.message);
         let asked = in_flight.filter(|it| exchange.is_request(*it, it.to())).map(|request| request.to());
         Replies {
             answered: replies.answered.union(agreed.intersection(others)),

@@ -71,7 +71,7 @@ impl ChangedCheck {
 
         let facts = facts();
         if let Some(bug) = changing_bug(rule, counts, &facts)
-            && let Some(reply) = step.message()
+            && let Some(reply) = step.message.as_deref()
             && let Some(sender) = miscounted_sender(bug, reply.to(), history, previous)
         {
             return Some(ChangedCheck::Miscounted(bug, sender));
@@ -109,7 +109,7 @@ fn miscounted_sender(
             return None;
         }
         if step.reasons.iter().any(|reason| reason.bug == Some(bug)) {
-            return Some(step.message()?.from());
+            return Some(step.message.as_deref()?.from());
         }
     }
 }

@@ -17,7 +17,6 @@ const ONLY_IF_POSITIVE: &str = " yes";
 
 /// What a step did, in terms of the pseudocode.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct StepTrace {
     /// The index of the handler of the step's event.
     pub handler: Option<usize>,
@@ -31,7 +30,6 @@ pub struct StepTrace {
 
 /// A line that acted.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Mark {
     /// Its position.
     pub line: LineId,
@@ -84,7 +82,7 @@ impl Pseudocode {
     ) {
         for (number, line) in self.handlers[handler].lines.iter().enumerate() {
             let sent = sent_by(line, step);
-            let has_answered = line.answers && !step.acknowledged().is_empty();
+            let has_answered = line.answers && !step.acknowledged.is_empty();
             if (sent.is_some() || has_answered) && is_set(&line.option, profile, config) {
                 let mut values = rule_values(line, step);
                 if let Some(message) = sent {
@@ -103,7 +101,9 @@ impl Pseudocode {
     /// The index of the handler for the event of a step.
     fn handler_of(&self, step: &Step) -> Option<usize> {
         match &step.event {
-            Event::Deliver(_) => self.handler_on(&format!("receive {}", step.message()?.kind().script_name)),
+            Event::Deliver(_) => {
+                self.handler_on(&format!("receive {}", step.message.as_deref()?.kind().script_name))
+            }
             Event::Timeout(_, timer, _) => self.handler_on(&format!("fire {}", timer.name)),
             Event::Request(..) => self.handler_on("request"),
             Event::Read(..) => self.handler_on("read"),
@@ -145,7 +145,7 @@ impl Pseudocode {
         }
 
         // A line that names a message ran only if that was sent, which `trace_outputs` checks.
-        let is_granted = !step.message().is_some_and(is_rejection);
+        let is_granted = !step.message.as_deref().is_some_and(is_rejection);
         for (number, line) in self.handlers[index].lines.iter().enumerate() {
             if line.has_rule(rule)
                 && line.sends.is_empty()

@@ -61,7 +61,6 @@ fn ballot_in(field: Option<Datum>) -> Option<Ballot> {
 
 /// What can become of one entry or value.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ItemVerdict {
     /// An entry in some Raft log.
     Entry(logs::EntryVerdict),
@@ -71,7 +70,6 @@ pub enum ItemVerdict {
 
 /// A value and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ValueVerdict {
     /// The slot, in Multi-Paxos.
     pub slot: Option<u64>,
@@ -103,7 +101,6 @@ pub(crate) enum Grounds {
 
 /// The verdict of every entry or value in a state.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ExactOutlook {
     /// The state.
     pub from: Arc<dyn Simulation>,
@@ -113,7 +110,6 @@ pub struct ExactOutlook {
 
 /// Why a state has no exact outlook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum NoExactOutlook {
     /// The protocol is not Raft, Paxos or Multi-Paxos.
     Protocol,
@@ -131,7 +127,7 @@ pub enum NoExactOutlook {
 
 /// Whether the nodes of a cluster have the type `P`.
 fn runs_protocol<P: 'static>(facts: &Facts) -> bool {
-    facts.node(NodeId::FIRST).is_some_and(|node| node.any_state().is::<P>())
+    facts.node(NodeId::FIRST).is_some_and(|node| node.state.is::<P>())
 }
 
 impl ExactOutlook {

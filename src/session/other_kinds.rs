@@ -14,16 +14,16 @@ use crate::sim::parse::canonical_verb;
 impl Session {
     /// Replaces the hint of an error with the command that takes the line's words, if there is one.
     pub(super) fn improve_hint(&self, line: &str, mut error: Diagnostic) -> Diagnostic {
-        if error.kind() == ErrorKind::UnknownNode && self.setup.config.has_separate_roles() {
+        if error.is(ErrorKind::UnknownNode) && self.setup.config.has_separate_roles() {
             // In an exercise, P1 is the first proposer.
-            let word = error.message().argument("word").to_string();
+            let word = error.message.argument("word").to_string();
             if let Some(position) = word.strip_prefix(['p', 'P']).and_then(parse_number) {
                 let mut proposers = (1..).zip(self.setup.config.proposers().iter());
                 error.suggestion =
                     proposers.find(|(nth, _)| *nth == position).map(|(_, node)| node.to_string());
             }
         }
-        if error.kind() != ErrorKind::UnknownVerb {
+        if !error.is(ErrorKind::UnknownVerb) {
             return catalog::suggest_owning_protocol(error);
         }
 

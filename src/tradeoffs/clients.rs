@@ -11,7 +11,7 @@
 
 use super::{DISTANCE_MS, DURATION_MS, Design, FIRST_REQUEST_MS, INTERVAL_MS, TIMEOUT_MS};
 use crate::history::MomentId;
-use crate::model::{Command, Datum, Event, NodeId, RequestStatus, Store};
+use crate::model::{Command, Datum, Event, NodeId, ReadMode, RequestStatus, Store};
 use crate::session::Session;
 use std::collections::BTreeMap;
 
@@ -142,7 +142,7 @@ impl Route {
 
 #[derive(Debug)]
 pub(super) struct Clients {
-    read_mode: Option<&'static str>,
+    read_mode: Option<ReadMode>,
     writer: Route,
     reader: Route,
     requests: Vec<Request>,
@@ -157,7 +157,8 @@ impl Clients {
     pub fn new(design: &Design) -> Clients {
         let read_mode = design.read_mode();
         // n1 leads at the start, so a local read goes to another node: n3, which the questions cut off, or else n2.
-        let follower = NodeId::all(design.nodes()).take(3).last().filter(|_| read_mode == Some("local"));
+        let follower =
+            NodeId::all(design.nodes()).take(3).last().filter(|_| read_mode == Some(ReadMode::Local));
         let mut clients = Clients {
             read_mode,
             writer: Route::new(NodeId::FIRST, design.nodes()),

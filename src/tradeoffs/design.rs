@@ -7,7 +7,7 @@ use super::sites::Sites;
 use super::{Kind, with_commas};
 use crate::catalog::{self, Setup};
 use crate::i18n::MessageCatalog;
-use crate::model::{MAX_NODES, ProtocolOption, UiText};
+use crate::model::{MAX_NODES, ProtocolOption, ReadMode, UiText};
 use crate::protocol::passive::ACK_MODE;
 use crate::protocol::raft::{CHECK_QUORUM, ELECTION_TIMEOUTS, LEASE, PREVOTE, SERIALS};
 
@@ -22,7 +22,7 @@ const PLACEMENTS: [&str; 9] = ["2+1", "2+2", "3+2", "2+3", "3+3", "1+1+1", "2+2+
 pub struct Design {
     setup: Setup,
     /// `None` if there is no reader.
-    read_mode: Option<&'static str>,
+    read_mode: Option<ReadMode>,
     sites: Sites,
     /// A smaller cluster would look better only because the question's faults miss it.
     min_nodes: u8,
@@ -77,7 +77,7 @@ impl Design {
         self.setup.config.nodes
     }
 
-    pub fn read_mode(&self) -> Option<&'static str> {
+    pub fn read_mode(&self) -> Option<ReadMode> {
         self.read_mode
     }
 
@@ -127,11 +127,11 @@ impl Design {
 
     /// Whether a read can be stale although all clocks run at the same speed.
     pub fn can_read_stale(&self) -> bool {
-        matches!(self.read_mode, Some("local" | "leader"))
+        matches!(self.read_mode, Some(ReadMode::Local | ReadMode::Leader))
     }
 
     pub(super) fn reads_at_follower(&self) -> bool {
-        self.read_mode == Some("local")
+        self.read_mode == Some(ReadMode::Local)
     }
 
     /// Whether even the longest election timeout is shorter than this.
@@ -153,7 +153,7 @@ impl Design {
         let words: &[&str] = match setting {
             Setting::Nodes => return (self.min_nodes..=MAX_NODES).map(|count| count.to_string()).collect(),
             Setting::Sites => &PLACEMENTS,
-            Setting::ReadMode => self.setup.profile().read_modes,
+            Setting::ReadMode => &self.setup.profile().read_mode_names(),
             Setting::Option(option) if option.accepts_range => &TIMEOUT_RANGES,
             Setting::Option(option) => option.keywords,
         };
@@ -164,7 +164,7 @@ impl Design {
         match setting {
             Setting::Nodes => self.nodes().to_string(),
             Setting::Sites => self.sites.sizes(),
-            Setting::ReadMode => self.read_mode.unwrap_or_default().into(),
+            Setting::ReadMode => self.read_mode.map_or("", ReadMode::name).into(),
             Setting::Option(option) if option.accepts_range && self.is_default(option) => {
                 DEFAULT_TIMEOUTS.into()
             }
@@ -173,7 +173,7 @@ impl Design {
     }
 
     fn is_default(&self, option: &'static ProtocolOption) -> bool {
-        option.get(&self.setup.config) == option.default_value()
+        option.get(&self.setup.config) == option.default_value
     }
 
     /// Returns `None` if the value is not offered.
@@ -191,7 +191,7 @@ impl Design {
                 self.setup.set("latency", &self.sites.latencies()).ok()
             }
             Setting::ReadMode => {
-                self.read_mode = self.setup.profile().read_modes.iter().copied().find(|mode| *mode == value);
+                self.read_mode = self.setup.profile().read_mode(value);
                 // Without the option, the leader never has a lease and falls back to ReadIndex.
                 self.set_option(&LEASE, if value == "lease" { "on" } else { "off" })
             }

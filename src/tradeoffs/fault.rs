@@ -178,7 +178,7 @@ impl Fault {
 }
 
 fn kill(nodes: NodeSet, facts: &Facts) -> Vec<Event> {
-    let messages = facts.messages.iter().map(|flight| flight.message());
+    let messages = facts.messages.iter().map(|flight| &*flight.message);
     let drops =
         messages.filter(|message| nodes.contains(message.from())).map(|message| Event::Drop(message.id()));
     drops.chain(nodes.iter().map(Event::Crash)).collect()

@@ -139,7 +139,7 @@ impl FinishedRun {
     /// Notes what a scheduled step has changed. `facts` gives the state after it.
     pub(super) fn observe(&mut self, step: &Step, moment: MomentId, facts: impl FnOnce() -> Facts) {
         let Some((before, after)) = &step.before_and_after else { return };
-        let sender = step.message().map(|message| message.from());
+        let sender = step.message.as_deref().map(|message| message.from());
 
         let has_led = before.activity() == Activity::Leading;
         if has_led != (after.activity() == Activity::Leading) {
@@ -152,7 +152,7 @@ impl FinishedRun {
     pub(super) fn note_overwrite(&mut self, step: &Step, moment: MomentId) {
         // A confirmed write can only be discarded together with the view in which the node got it.
         if let Some((before, after)) = &step.before_and_after
-            && let Some(sender) = step.message().map(|message| message.from())
+            && let Some(sender) = step.message.as_deref().map(|message| message.from())
             && before.epoch != after.epoch
         {
             let old = writes(before);

@@ -255,9 +255,9 @@ fn scenario_for_bugs(given: &Setup, features: Features) -> Result<Scenario, Diag
 fn has_default_value(setup: &Setup, name: &str) -> bool {
     setup
         .profile()
-        .options()
+        .options
         .iter()
-        .any(|option| option.name == name && setup.config.option_is(option, option.default_value()))
+        .any(|option| option.name == name && setup.config.option_is(option, option.default_value))
 }
 
 /// The options of the known counterexamples in which a bug violates a guarantee.
@@ -340,28 +340,38 @@ pub fn sizes(variants: &[Variant]) -> Vec<u8> {
 }
 
 /// The kinds of events that no run in these variants contains.
-pub fn untried(variants: &[Variant]) -> Vec<UiText> {
+pub fn untried(variants: &[Variant]) -> Vec<Untried> {
     let Some(first) = variants.first() else { return Vec::new() };
     let setup = &first.setup;
     let profile = setup.profile();
     let tried = combined_features(variants);
 
-    // Each row is the catalog key for a kind of event, and whether that kind is untried.
+    // Each row is the id of a kind of event, and whether that kind is untried.
     let kinds = [
-        ("what-if.untried-timers", !profile.timers.is_empty()),
-        ("what-if.untried-links", true),
-        ("what-if.untried-disks", true),
-        ("what-if.untried-retries", !tried.retries),
-        ("what-if.untried-reads", !tried.reads && !profile.read_modes.is_empty()),
-        (
-            "what-if.untried-lease-reads",
-            is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on"),
-        ),
-        ("what-if.untried-snapshots", is_raft(setup) && !tried.snapshots),
-        ("what-if.untried-members", is_raft(setup) && !tried.members),
-        ("what-if.untried-transfers", is_raft(setup) && !tried.transfers),
+        ("timers", !profile.timers.is_empty()),
+        ("links", true),
+        ("disks", true),
+        ("retries", !tried.retries),
+        ("reads", !tried.reads && !profile.read_modes.is_empty()),
+        ("lease-reads", is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on")),
+        ("snapshots", is_raft(setup) && !tried.snapshots),
+        ("members", is_raft(setup) && !tried.members),
+        ("transfers", is_raft(setup) && !tried.transfers),
     ];
-    kinds.into_iter().filter(|(_, is_untried)| *is_untried).map(|(key, _)| key.into()).collect()
+    kinds.into_iter().filter(|(_, is_untried)| *is_untried).map(|(id, _)| Untried { id }).collect()
+}
+
+/// A kind of event that no run has.
+#[derive(Clone, Copy, Debug)]
+pub struct Untried {
+    /// Its name in JSON.
+    pub id: &'static str,
+}
+
+impl Untried {
+    pub fn text(self) -> UiText {
+        UiText::plain(format!("what-if.untried-{}", self.id))
+    }
 }
 
 /// The features that at least one variant has.

@@ -45,7 +45,7 @@ impl Context {
         let Some(node) = step.node else { return true };
 
         if let Some(reason) = step.reasons.first()
-            && let Some(program_error) = reason.program_error()
+            && let Some(program_error) = reason.program_error
         {
             // A faulty rule can lead a leader to send entries beyond its log. Another run may show what harm it does.
             let ends_only_run = program_error == ProgramError::BeyondLog && !self.checks_steps;
@@ -178,7 +178,7 @@ impl Run {
         // No event of this run has sent these messages, so they are attributed to its first.
         let first_event = 0;
         let mut messages: Vec<SentMessage> =
-            flights.map(|flight| SentMessage::new(flight.message(), first_event)).collect();
+            flights.map(|flight| SentMessage::new(&*flight.message, first_event)).collect();
         // Copies of a message are not needed, because any message can arrive again.
         messages.dedup_by_key(|message| message.id);
 
@@ -242,7 +242,7 @@ impl Run {
     /// Remembers a step in which a follower changed its log and replied to the leader.
     fn record_acknowledgment(&mut self, step: &Step) {
         let Some((before, after)) = &step.before_and_after else { return };
-        let Some(request) = step.message() else { return };
+        let Some(request) = step.message.as_deref() else { return };
 
         let log = &after.state_as::<Raft>().disk.log;
         let has_log_changed = *log != before.state_as::<Raft>().disk.log;
@@ -257,7 +257,7 @@ impl Run {
         if let Some(harm) = self.find_harm(step) {
             return Some(Failure::Violation(harm));
         }
-        if self.sim.clients().violation().is_some() {
+        if self.sim.clients().violation.is_some() {
             return Some(Failure::NotLinearizable(self.sim.clients().clone()));
         }
 
@@ -280,7 +280,7 @@ impl Run {
             Family::Raft | Family::PrimaryBackup | Family::Leaderless => None,
         };
 
-        outcome_harm.or(harm::deciding_violation(step.violations()).map(Harm::from))
+        outcome_harm.or(harm::deciding_violation(&step.violations).map(Harm::from))
     }
 
     /// Delivers the message with this index, perhaps not for the first time. Returns whether that was possible.
@@ -318,7 +318,7 @@ impl Run {
 
     /// The state of a node, if the protocol is Raft.
     pub fn raft(&self, id: NodeId) -> Option<&Raft> {
-        self.node(id).any_state().downcast_ref()
+        self.node(id).state.downcast_ref()
     }
 
     /// The former leaders that have since lost entries which a follower acknowledged to them. If such a node leads again
@@ -359,12 +359,12 @@ impl Run {
 
     /// The node's heartbeat timer, if it is armed.
     pub fn heartbeat_timer(&self, id: NodeId) -> Option<&'static Timer> {
-        self.armed_timers(id).find(|timer| timer.is_heartbeat())
+        self.armed_timers(id).find(|timer| timer.is_heartbeat)
     }
 
     /// The timer that ends the node's wait for others, such as the election timer, if it is armed.
     pub fn timeout_timer(&self, id: NodeId) -> Option<&'static Timer> {
-        self.armed_timers(id).find(|timer| !timer.is_heartbeat() && !timer.is_optional())
+        self.armed_timers(id).find(|timer| !timer.is_heartbeat && !timer.is_optional())
     }
 
     fn armed_timers(&self, id: NodeId) -> impl Iterator<Item = &'static Timer> {

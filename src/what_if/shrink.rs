@@ -229,7 +229,7 @@ fn move_kind(run: &Run, event: &Event) -> MoveKind {
 
 /// Whether two messages are of the same kind and on the same link.
 fn is_similar(a: &SentMessage, b: &SentMessage) -> bool {
-    a.from == b.from && a.to == b.to && a.kind.script_name() == b.kind.script_name()
+    a.from == b.from && a.to == b.to && a.kind.script_name == b.kind.script_name
 }
 
 /// The indexes of the messages of a run that are similar to this one.
@@ -358,7 +358,7 @@ fn rename_event(event: &Event, kept: NodeSet, smaller: &Run) -> Option<Event> {
             Event::Request(node, smaller.transfer_command(amount))
         }
         Event::Request(_, command) => Event::Request(node, command.clone()),
-        Event::Read(_, key, mode) => Event::Read(node, key.clone(), mode),
+        Event::Read(_, key, mode) => Event::Read(node, key.clone(), *mode),
         Event::Retry(number, _) => Event::Retry(*number, node),
         Event::Crash(_) => Event::Crash(node),
         Event::Restart(_) => Event::Restart(node),

@@ -10,7 +10,7 @@ use super::actions::{self, Action, FieldDifference, Weight};
 use super::finding::FailingRun;
 use super::run::Family;
 use crate::model::rule::{EXPECTED_RULE_TEXT, RECORDED_VIOLATION};
-use crate::model::{Datum, Diagnostic, Event, NodeFacts, Reason, UiText};
+use crate::model::{Datum, Diagnostic, Event, NodeFacts, UiText};
 use crate::protocol::paxos::Paxos;
 use crate::protocol::paxos::roles::Role;
 use crate::protocol::raft::Raft;
@@ -158,7 +158,7 @@ impl AnnotatedStep {
         }
 
         // The step's own reasons describe it, unless they only say what a correct node would have done.
-        let has_departed = self.step.reasons.iter().any(|reason| reason.text_name() == EXPECTED_RULE_TEXT);
+        let has_departed = self.step.reasons.iter().any(|reason| reason.text_name == EXPECTED_RULE_TEXT);
         let is_restart = matches!(self.step.event, Event::Restart(_));
         if has_departed || is_restart || !self.difference.is_empty() {
             self.actions = Some(actual);
@@ -182,14 +182,14 @@ impl AnnotatedStep {
     /// Whether an injected bug acts in this step.
     fn has_bug(&self) -> bool {
         // `RECORDED_VIOLATION` is no injected bug. It marks a rule that an external server has broken.
-        self.step.reasons.iter().filter_map(Reason::bug).any(|bug| *bug != RECORDED_VIOLATION)
+        self.step.reasons.iter().filter_map(|reason| reason.bug).any(|bug| *bug != RECORDED_VIOLATION)
     }
 
     /// Whether a server does something that the protocol does not allow.
     fn breaks_rule(&self) -> bool {
         // A missing write to disk does not count here, because it shows at the crash that loses the state.
         let mut reasons = self.step.reasons.iter();
-        reasons.any(|reason| reason.is_recorded_violation() && reason.text_name() != "not-persisted")
+        reasons.any(|reason| reason.is_recorded_violation() && reason.text_name != "not-persisted")
     }
 }
 

@@ -132,7 +132,7 @@ impl Transfer {
         }
 
         let Some(change) = self.changes.get(&after.id) else { return };
-        let received = step.message().filter(|message| message.field("transaction") == number);
+        let received = step.message.as_deref().filter(|message| message.field("transaction") == number);
         if received.is_some() {
             self.informed.insert(after.id);
         }

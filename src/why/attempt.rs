@@ -49,13 +49,13 @@ impl CausalHistory<'_> {
 
     /// The attempt that a node began or voted for in the step `joined`, if it did either.
     pub(super) fn attempt_joined_in(&mut self, joined: u64, fired: u64) -> Option<Attempt> {
-        let summary = self.timeline().summary(joined)?;
+        let summary = self.timeline.summary(joined)?;
         let node = summary.node?;
         if let Some(campaign) = self.campaign_begun_in(joined) {
             return Some(Attempt { campaign, owner: node, node, asked: joined, joined, fired });
         }
 
-        let request = self.timeline().message(joined)?;
+        let request = self.timeline.message(joined)?;
         let (owner, asked) = (request.from(), request.sent_in_step());
         let campaign = self.campaign_begun_in(asked)?;
         let facts = self.cluster_after(asked).facts();
@@ -74,7 +74,7 @@ impl CausalHistory<'_> {
     }
 
     fn is_step_of(&self, node: NodeId, step_number: u64) -> bool {
-        self.timeline().summary(step_number).is_some_and(|summary| summary.node == Some(node))
+        self.timeline.summary(step_number).is_some_and(|summary| summary.node == Some(node))
     }
 
     /// Says that an attempt has elected no leader, and why.
@@ -100,7 +100,7 @@ impl CausalHistory<'_> {
         let ended = (attempt.asked + 1..attempt.fired).find(|number| self.ends(attempt, *number));
         let Some(ended) = ended else { return self.explain_shortfall(attempt, attempt.fired - 1) };
 
-        let ending = match self.timeline().moment(ended).map(|moment| &moment.event) {
+        let ending = match self.timeline.moment(ended).map(|moment| &moment.event) {
             Some(Event::Crash(_)) => return self.cite(attempt.text("attempt.crashed"), ended),
             Some(Event::Timeout(..)) => self.cite(attempt.text("attempt.timed-out"), ended),
             _ => {
@@ -163,7 +163,7 @@ impl CausalHistory<'_> {
         let mut supporters: BTreeMap<NodeId, NodeSet> = BTreeMap::new();
         let mut undecided = tally.voters.all().without(facts.down());
         let could_elect = tally.voters.is_quorum(undecided);
-        let summaries = (1..=facts.step).filter_map(|number| self.timeline().summary(number));
+        let summaries = (1..=facts.step).filter_map(|number| self.timeline.summary(number));
         for message in summaries.flat_map(|summary| &summary.sent) {
             if let Some(vote) = candidacy(&**message).filter(|vote| vote.term == term) {
                 supporters.entry(vote.node).or_default().insert(message.from());

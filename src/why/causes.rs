@@ -11,8 +11,8 @@
 use super::deed::injected_bug;
 use super::past::{about_message, concerns};
 use super::{CausalHistory, CausalLink, StateLocation};
-use crate::account::event::DropCause;
 use crate::model::{Activity, Datum, NodeId};
+use crate::sim::DropCause;
 use crate::sim::Step;
 use std::collections::BTreeMap;
 
@@ -42,7 +42,7 @@ impl CausalHistory<'_> {
         if step_number == START {
             return Vec::new();
         }
-        let last = self.timeline().last_step_number().min(step_number.saturating_add(MAX_EFFECT_DISTANCE));
+        let last = self.timeline.last_step_number().min(step_number.saturating_add(MAX_EFFECT_DISTANCE));
         let links = (step_number + 1..=last).flat_map(|later| self.direct_causes(later, step_number, None));
         links.filter(|link| link.cause == step_number).collect()
     }
@@ -82,13 +82,13 @@ impl CausalHistory<'_> {
         since: u64,
         passed_on: Option<&[CausalLink]>,
     ) -> Vec<CausalLink> {
-        let Some(moment) = self.timeline().moment(step_number) else { return Vec::new() };
+        let Some(moment) = self.timeline.moment(step_number) else { return Vec::new() };
         let Some(step) = self.step(step_number) else { return Vec::new() };
         let route = moment.summary.route;
         let mut links = Vec::new();
 
         // 1. The step that sent the message.
-        if let Some(message) = step.message()
+        if let Some(message) = step.message.as_deref()
             && let Some(route) = route
             && (since..step_number).contains(&route.sent_in_step)
         {
@@ -103,8 +103,8 @@ impl CausalHistory<'_> {
 
         // 2. The places that the step depended on. A message that could not arrive depended on the outage.
         let mut reads = places_read(&step, passed_on);
-        if step.loss_reason.is_some()
-            && DropCause::of(&step) != Some(DropCause::LossyNetwork)
+        if step.drop_cause.is_some()
+            && step.drop_cause != Some(DropCause::LossyNetwork)
             && let Some(route) = route
         {
             let place = self.outage_between(route.from, route.to, step_number);
@@ -124,7 +124,7 @@ impl CausalHistory<'_> {
     /// The place that kept a message from arriving in a step. A paused node loses nothing, so the receiver was down or
     /// the link was cut.
     fn outage_between(&self, from: NodeId, to: NodeId, step_number: u64) -> StateLocation {
-        let is_down = self.timeline().activities(step_number)[to.index()] == Activity::Down;
+        let is_down = self.timeline.activities(step_number)[to.index()] == Activity::Down;
         if is_down { StateLocation::Up(to) } else { StateLocation::Link(from, to) }
     }
 

@@ -67,7 +67,7 @@ impl Inquiry<'_, '_> {
     /// and that have not arrived, and whether its node is paused.
     fn explain_undelivered(&mut self, request: &Request) -> WhyAnswer {
         let request_step = request.made_at.step;
-        let Some(summary) = self.past.timeline().summary(request_step) else { return WhyAnswer::default() };
+        let Some(summary) = self.past.timeline.summary(request_step) else { return WhyAnswer::default() };
         let is_read = request.read_mode.is_some();
         let sends_to_itself = summary.sent.iter().any(|message| message.to() == request.node);
 
@@ -96,7 +96,7 @@ impl Inquiry<'_, '_> {
         let request = self.facts.clients.get(index).filter(|request| is_abandoned(request))?;
         let step = self.past.abandoning_step(index, request.made_at.step);
 
-        if self.past.timeline().moment(step)?.event == Event::Crash(request.node) {
+        if self.past.timeline.moment(step)?.event == Event::Crash(request.node) {
             return Some(self.past.cite(about_abandoned("why-not.abandoned-crash", index, request), step));
         }
 
@@ -142,7 +142,7 @@ pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent
     if let Some(read_chosen) = chosen_values_reader(facts.profile) {
         // Paxos answers a client with the chosen value, whichever that is.
         let is_single_decree = facts.profile.liveness.is_single_decree;
-        let waits_to_learn = is_single_decree && read_chosen(facts.safety()).length() > 0;
+        let waits_to_learn = is_single_decree && read_chosen(&facts.safety).length() > 0;
         if waits_to_learn {
             return NonEvent::named("decide", vec![node], facts);
         }

@@ -58,7 +58,7 @@ impl Inquiry<'_, '_> {
     /// The step since which a message in flight is stuck.
     fn blocking_step(&mut self, id: MessageId) -> Option<u64> {
         let message =
-            self.facts.messages.iter().map(|flight| flight.message()).find(|message| message.id() == id)?;
+            self.facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == id)?;
         match self.explain_outage(message.from(), message.to()) {
             Some(outage) => outage.evidence_steps.first().copied(),
             None => MessageFate::of(id, message.sent_in_step(), self.past).ended,

@@ -27,7 +27,7 @@ impl CausalHistory<'_> {
         // A bug can also do harm by leaving something out, which no later step reads.
         let earlier_steps = violation.step.saturating_sub(MAX_STEPS)..violation.step;
         for step_number in causes.into_iter().rev().chain(earlier_steps.rev()) {
-            let event = self.timeline().moment(step_number).map(|moment| &moment.event);
+            let event = self.timeline.moment(step_number).map(|moment| &moment.event);
             if matches!(event, Some(Event::Wipe(_) | Event::Restore(..))) {
                 return None;
             }

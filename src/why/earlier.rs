@@ -59,7 +59,7 @@ impl CausalHistory<'_> {
 
     /// Whether a step restarts this node.
     fn restarts(&self, step_number: u64, node: NodeId) -> bool {
-        self.timeline().moment(step_number).is_some_and(|moment| moment.event == Event::Restart(node))
+        self.timeline.moment(step_number).is_some_and(|moment| moment.event == Event::Restart(node))
     }
 
     /// The last event that changed a value. Later events that wrote the same value again are skipped.
@@ -135,7 +135,7 @@ impl CausalHistory<'_> {
     /// Whether a node applied one of these rules in a step.
     fn followed(&mut self, step_number: u64, node: NodeId, rules: &[&Rule]) -> bool {
         // The summary saves the replay of steps at other nodes.
-        if self.timeline().summary(step_number).is_none_or(|summary| summary.node != Some(node)) {
+        if self.timeline.summary(step_number).is_none_or(|summary| summary.node != Some(node)) {
             return false;
         }
         let Some(step) = self.step(step_number) else { return false };

@@ -34,7 +34,7 @@ impl Inquiry<'_, '_> {
         }
         for step_number in after + 1..=self.past.current_step() {
             // Only a bug gives a crash a reason.
-            if self.past.timeline().moment(step_number)?.event == Event::Crash(node)
+            if self.past.timeline.moment(step_number)?.event == Event::Crash(node)
                 && let Some(bug) = self.past.explain_step(step_number)
             {
                 return Some(bug);
@@ -75,7 +75,7 @@ impl CausalHistory<'_> {
 
     /// The sentence for a step, if that step wiped or restored the disk of `owner`.
     fn disk_loss_in(&self, step_number: u64, owner: NodeId) -> Option<WhyAnswer> {
-        let key = match self.timeline().moment(step_number)?.event {
+        let key = match self.timeline.moment(step_number)?.event {
             Event::Wipe(node) if node == owner => "why-not.wiped",
             Event::Restore(node, _) if node == owner => "why-not.restored",
             _ => return None,

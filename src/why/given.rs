@@ -10,7 +10,7 @@ use crate::search::exact::occurrence::{has_accepted, may_hide_chosen};
 /// Replaces a sentence that the time before the run could contradict.
 pub(crate) fn qualify(text: UiText, history: &History) -> UiText {
     match cautious_key(&text, history) {
-        Some(key) => UiText { key: key.into(), ..text },
+        Some(key) => text.reworded(key),
         None => text,
     }
 }

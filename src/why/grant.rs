@@ -118,7 +118,7 @@ impl Inquiry<'_, '_> {
 
     /// The response to the request that arrived in this step.
     fn explain_response(&mut self, grant: &GrantKind, step_number: u64) -> WhyAnswer {
-        let Some(request) = self.past.timeline().message(step_number) else { return WhyAnswer::default() };
+        let Some(request) = self.past.timeline.message(step_number) else { return WhyAnswer::default() };
         if request.sent_in_step() == step_number {
             // Some traces record deliveries but not sends, so the reply is unknown.
             return WhyAnswer::default().with_evidence(step_number);
@@ -152,7 +152,7 @@ impl Inquiry<'_, '_> {
 
     /// Whether a step granted the request that it handled.
     fn is_granted_in(&self, grant: &GrantKind, step_number: u64) -> bool {
-        let Some(summary) = self.past.timeline().summary(step_number) else { return false };
+        let Some(summary) = self.past.timeline.summary(step_number) else { return false };
         let GrantKind { reply_kind, granted_field: outcome_field, .. } = *grant;
         summary.sent.iter().any(|reply| {
             let agrees = outcome_field.is_empty() || reply.field(outcome_field) == Some(Datum::Flag(true));

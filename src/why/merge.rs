@@ -55,7 +55,7 @@ fn reflexive(text: UiText) -> UiText {
 /// The variant of a text whose key ends in `-own`, if the catalog has one.
 fn own_form(text: UiText) -> UiText {
     let key = format!("{}-own", text.key);
-    if catalog().has(&key) { UiText { key: key.into(), ..text } } else { text }
+    if catalog().has(&key) { text.reworded(key) } else { text }
 }
 
 /// The catalog in which texts are compared. Its detailed level prints every argument that matters.

@@ -13,7 +13,7 @@ pub fn sent(
     is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
 ) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
     for step_number in (1..=past.current_step()).rev() {
-        let Some(summary) = past.timeline().summary(step_number) else { continue };
+        let Some(summary) = past.timeline.summary(step_number) else { continue };
         for message in summary.sent.iter().rev() {
             if is_wanted(&**message) {
                 return Some((step_number, Arc::clone(message)));
@@ -30,9 +30,9 @@ impl CausalHistory<'_> {
         is_wanted: &dyn Fn(&dyn AnyEnvelope) -> bool,
     ) -> impl Iterator<Item = u64> {
         (1..=self.current_step()).rev().filter(move |step_number| {
-            let moment = self.timeline().moment(*step_number);
+            let moment = self.timeline.moment(*step_number);
             moment.is_some_and(|moment| matches!(moment.event, Event::Deliver(_)))
-                && self.timeline().message(*step_number).is_some_and(|message| is_wanted(&**message))
+                && self.timeline.message(*step_number).is_some_and(|message| is_wanted(&**message))
         })
     }
 
@@ -70,7 +70,7 @@ impl MessageFate {
         let mut copies = 1;
         let mut held_in = None;
         for step_number in sent..=past.current_step() {
-            let Some(moment) = past.timeline().moment(step_number) else { continue };
+            let Some(moment) = past.timeline.moment(step_number) else { continue };
             let Some((verb, message)) = moment.event.message_action() else { continue };
             if message != id {
                 continue;
@@ -91,7 +91,7 @@ impl MessageFate {
 
         // No event has ended the flight, so the present state decides.
         let mut in_flight = past.cluster().messages_in_flight();
-        in_flight.retain(|copy| copy.message().id() == id);
+        in_flight.retain(|copy| copy.message.id() == id);
         if in_flight.is_empty() {
             MessageFate { id, sent, ended: None, state: State::Unrecorded }
         } else if in_flight.iter().all(|copy| copy.held) {
@@ -128,7 +128,7 @@ impl MessageFate {
             State::Delayed => "why.held",
             State::Unrecorded => "why.undelivered",
         };
-        let mut sent = past.timeline().summary(self.sent).into_iter().flat_map(|step| &step.sent);
+        let mut sent = past.timeline.summary(self.sent).into_iter().flat_map(|step| &step.sent);
         let message = sent.find(|message| message.id() == self.id);
 
         let text = UiText::plain(key)

@@ -225,7 +225,7 @@ impl<'a> Survey<'a> {
     /// A question for each guarantee that is violated, the newest first.
     fn about_violations(&self) -> Vec<Question> {
         let mut questions = Vec::new();
-        for violation in self.facts.safety().violations.iter().rev() {
+        for violation in self.facts.safety.violations.iter().rev() {
             let guarantee = violation.guarantee;
             let text =
                 UiText::plain("question.violation").with("kind", format!("guarantee.{guarantee}.name"));

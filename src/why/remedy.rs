@@ -109,7 +109,7 @@ impl TimingFault {
         }
 
         let mut timeouts = BTreeMap::new();
-        for moment in (1..=past.current_step()).filter_map(|step| past.timeline().moment(step)) {
+        for moment in (1..=past.current_step()).filter_map(|step| past.timeline.moment(step)) {
             if let Event::SetTimeouts(node, range) = moment.event {
                 timeouts.insert(node, range);
             }
@@ -179,7 +179,7 @@ pub(super) fn find(past: &CausalHistory<'_>, facts: &Facts, aim: &Aim<'_>) -> Re
 /// When the last message that is now on a slow link is due, or 0.
 fn last_slow_arrival(facts: &Facts) -> u64 {
     let slowed =
-        facts.messages.iter().filter(|flight| facts.is_slow(flight.message().from(), flight.message().to()));
+        facts.messages.iter().filter(|flight| facts.is_slow(flight.message.from(), flight.message.to()));
     slowed.map(|flight| flight.due).max().unwrap_or(0)
 }
 
@@ -216,7 +216,7 @@ fn report(ending: Ending, help: Help, contact: NodeId, timing_faults: &[TimingFa
 
 /// The catalog entry `key`, with the result of a trial embedded as its argument `kind`.
 fn sentence(key: &'static str, result: UiText, help: Help, contact: NodeId) -> UiText {
-    UiText { key: key.into(), arguments: result.arguments }
+    UiText::new(key, result.arguments)
         .with("kind", result.key.into_owned())
         .with("way", Datum::Keyword(help.phrase_key()))
         .with("contact", contact)
@@ -264,7 +264,7 @@ impl<'a> Trial<'a> {
         self.now = self.now.max(time);
         let step = self.sim.apply(event, self.now).ok()?;
         let ending = step.before_and_after.as_ref().and_then(|(_, node)| self.ending_at(node));
-        match step.violations().first().cloned() {
+        match step.violations.first().cloned() {
             Some(violation) => Some(Ending::Violated { violation, settles_question: ending.is_some() }),
             None => ending,
         }

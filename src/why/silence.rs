@@ -9,12 +9,12 @@
 
 use super::health::leading_role;
 use super::{CausalHistory, StateLocation, WhyAnswer};
-use crate::account::event::DropCause;
 use crate::model::text::grouped;
 use crate::model::{Activity, AnyEnvelope, Event, NodeFacts, NodeId, Timer, UiText};
 use crate::protocol::campaign::Campaign;
 use crate::protocol::leaders::is_sent_only_by_leader;
 use crate::protocol::news::ReplyKind;
+use crate::sim::DropCause;
 use std::cmp::Ordering;
 
 /// The steps during which a node's timer ran.
@@ -102,7 +102,7 @@ impl CausalHistory<'_> {
         }
 
         let reply = self
-            .timeline()
+            .timeline
             .message(step_number)
             .filter(|it| ReplyKind::of(&***it) == Some(ReplyKind::PreVote))?;
         let is_own_timeout = |event: &Event| matches!(event, Event::Timeout(node, ..) if *node == reply.to());
@@ -112,7 +112,7 @@ impl CausalHistory<'_> {
 
     /// The wait for a leader or a ballot that this step ends, if it ends one. A recorded run does not show its timers.
     fn wait_until(&mut self, fired: u64) -> Option<Wait> {
-        let Event::Timeout(node, timer, _) = self.timeline().moment(fired)?.event else { return None };
+        let Event::Timeout(node, timer, _) = self.timeline.moment(fired)?.event else { return None };
         let was_waiting = if self.has_heartbeats() {
             !self.leads_after(fired - 1, node)
         } else {
@@ -132,9 +132,9 @@ impl CausalHistory<'_> {
     }
 
     fn sets_timer(&mut self, step_number: u64, wait: &Wait) -> bool {
-        let Some(moment) = self.timeline().moment(step_number) else { return false };
+        let Some(moment) = self.timeline.moment(step_number) else { return false };
         // After a pause, a timer only continues.
-        if moment.summary().node != Some(wait.node) || moment.event == Event::Resume(wait.node) {
+        if moment.summary.node != Some(wait.node) || moment.event == Event::Resume(wait.node) {
             return false;
         }
 
@@ -231,7 +231,7 @@ impl CausalHistory<'_> {
     /// set it.
     fn keep_awaited(&self, all: &mut Vec<Leadership>, wait: &Wait) {
         let newest = all.iter().map(|it| it.began).filter(|began| *began <= wait.started).max();
-        let last_heard = self.timeline().message(wait.started);
+        let last_heard = self.timeline.message(wait.started);
         all.retain(|it| {
             Some(it.began) >= newest || last_heard.is_some_and(|message| it.has_sent(&**message))
         });
@@ -249,7 +249,7 @@ impl CausalHistory<'_> {
         causes.extend(self.messages_in_flight(leadership, wait));
 
         if let Some(end) = leadership.ended {
-            let is_down = self.timeline().activities(end)[leadership.leader.index()] == Activity::Down;
+            let is_down = self.timeline.activities(end)[leadership.leader.index()] == Activity::Down;
             causes.push((if is_down { Cause::Crashed } else { Cause::SteppedDown }, end));
         }
         if causes.is_empty() {
@@ -266,7 +266,7 @@ impl CausalHistory<'_> {
             if number > wait.started && self.time_of(number) > self.time_of(number - 1) {
                 pauses.extend(paused_in.map(|pause| (Cause::Paused(pause), number)));
             }
-            match self.timeline().moment(number).map(|moment| &moment.event) {
+            match self.timeline.moment(number).map(|moment| &moment.event) {
                 Some(Event::Pause(node)) if *node == leadership.leader => paused_in = Some(number),
                 Some(Event::Resume(node)) if *node == leadership.leader => paused_in = None,
                 _ => {}
@@ -279,11 +279,11 @@ impl CausalHistory<'_> {
     fn ended_messages(&mut self, leadership: &Leadership, wait: &Wait) -> Vec<(Cause, u64)> {
         let mut causes = Vec::new();
         for number in wait.started + 1..wait.fired {
-            let message = self.timeline().message(number);
+            let message = self.timeline.message(number);
             let is_awaited = message.is_some_and(|it| it.to() == wait.node && leadership.has_sent(&**it));
             let Some(step) = is_awaited.then(|| self.step(number)).flatten() else { continue };
 
-            let cause = match (&step.event, DropCause::of(&step)) {
+            let cause = match (&step.event, step.drop_cause) {
                 (Event::Deliver(_), _) => Cause::Ignored,
                 (Event::Drop(_), Some(DropCause::LinkDown)) => self.cut_before(number, leadership, wait),
                 (Event::Drop(_), _) => Cause::Lost,
@@ -305,7 +305,7 @@ impl CausalHistory<'_> {
 
         let mut causes = Vec::new();
         for flight in &facts.messages {
-            let message = flight.message();
+            let message = &*flight.message;
             if message.to() != wait.node || !leadership.has_sent(message) {
                 continue;
             }
@@ -334,15 +334,15 @@ impl CausalHistory<'_> {
 
     /// The last such event before a step, with its number.
     fn last_event(&self, before: u64, is_wanted: impl Fn(&Event) -> bool) -> Option<(u64, &Event)> {
-        let moments = (1..before).rev().filter_map(|number| self.timeline().moment(number));
+        let moments = (1..before).rev().filter_map(|number| self.timeline.moment(number));
         moments.map(|moment| (moment.step, &moment.event)).find(|(_, event)| is_wanted(event))
     }
 
     fn leads_after(&self, step_number: u64, node: NodeId) -> bool {
-        self.timeline().activities(step_number)[node.index()] == Activity::Leading
+        self.timeline.activities(step_number)[node.index()] == Activity::Leading
     }
 
     fn time_of(&self, step_number: u64) -> u64 {
-        self.timeline().moment(step_number).map_or(0, |moment| moment.time)
+        self.timeline.moment(step_number).map_or(0, |moment| moment.time)
     }
 }

@@ -154,10 +154,10 @@ pub(super) fn describe(owner: NodeId, standings: &[(NodeId, Standing)]) -> Vec<U
 
 /// The newest matching message in flight. One that is delayed counts only if there is no other.
 fn in_flight(leg: Leg, facts: &Facts, is_wanted: impl Fn(&dyn AnyEnvelope) -> bool) -> Option<Standing> {
-    let matching = facts.messages.iter().filter(|flight| is_wanted(flight.message()));
+    let matching = facts.messages.iter().filter(|flight| is_wanted(&*flight.message));
     let flight: &AnyInFlight = matching.max_by_key(|flight| !flight.held)?;
     let transit = if flight.held { Transit::Delayed } else { Transit::InFlight };
-    Some(Standing::Undelivered(leg, transit, flight.shared_message()))
+    Some(Standing::Undelivered(leg, transit, flight.message.clone()))
 }
 
 fn fate_of(message: &dyn AnyEnvelope, past: &CausalHistory<'_>) -> MessageFate {
@@ -165,7 +165,7 @@ fn fate_of(message: &dyn AnyEnvelope, past: &CausalHistory<'_>) -> MessageFate {
 }
 
 fn sent_in<'a>(step_number: u64, past: &CausalHistory<'a>) -> &'a [Arc<dyn AnyEnvelope>] {
-    past.timeline().summary(step_number).map_or(&[], |summary| &summary.sent[..])
+    past.timeline.summary(step_number).map_or(&[], |summary| &summary.sent[..])
 }
 
 impl Inquiry<'_, '_> {

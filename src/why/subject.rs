@@ -15,7 +15,7 @@ use crate::model::{
     Profile, SafetyHistory, UiText,
 };
 use crate::protocol::DERIVED_FACTS;
-use crate::sim::parse::{CommandWords, Grammar, Word, error_at, expect_number};
+use crate::sim::parse::{CommandWords, Grammar, Word, bad_argument, expect_number};
 use crate::sim::script::{MessageSelector, ScriptCommand};
 
 /// The subject of a `why` question.
@@ -110,7 +110,7 @@ impl Subject {
             "step" => {
                 // A number that is not a step of the current branch is taken as the id of a moment.
                 let number = expect_number(words)?;
-                Ok(Subject::Moment(past.timeline().moment_id(number).unwrap_or(moment_id(number))))
+                Ok(Subject::Moment(past.timeline.moment_id(number).unwrap_or(moment_id(number))))
             }
             _ => {
                 let field = field_named(first, profile)?;
@@ -148,7 +148,7 @@ impl Subject {
         let mut inquiry = Inquiry { past, facts };
         match *self {
             Subject::Moment(id) => {
-                let number = inquiry.past.timeline().step_number_of(id);
+                let number = inquiry.past.timeline.step_number_of(id);
                 let number =
                     number.ok_or_else(|| Diagnostic::from_key("why.elsewhere").with("moment", id))?;
                 Ok(WhyAnswer::default().with_evidence(number))
@@ -168,7 +168,7 @@ impl Inquiry<'_, '_> {
     /// The chosen values, and the event that chose the last of them.
     fn explain_chosen(&mut self) -> WhyAnswer {
         let Some(read) = chosen_values_reader(self.facts.profile) else { return WhyAnswer::default() };
-        let chosen = read(self.facts.safety());
+        let chosen = read(&self.facts.safety);
         let choices = chosen.items().unwrap_or_default();
         if choices.is_empty() {
             return WhyAnswer::new(given::qualify(
@@ -203,7 +203,7 @@ impl Inquiry<'_, '_> {
         let Some((number, message)) = sent(self.past, |message| message.id() == id) else {
             return Err(Diagnostic::from_key("why.no-message").with("message", id.to_string()));
         };
-        let sending = UiText { key: "why.message-sent".into(), ..about_message(&*message) };
+        let sending = about_message(&*message).reworded("why.message-sent");
 
         let mut answer = WhyAnswer::new(sending.with("moment", number).with("is", "")).with_evidence(number);
         answer.add_sentences(MessageFate::of(id, number, self.past).answer(self.past).sentences);
@@ -212,8 +212,7 @@ impl Inquiry<'_, '_> {
 
     /// The injected bug or lost disk behind a violation, the violation, and the earlier event that it contradicts.
     fn explain_violation(&mut self, id: &'static str) -> Result<WhyAnswer, Diagnostic> {
-        let Some(violation) =
-            self.facts.safety().violations.iter().find(|violation| violation.guarantee == id)
+        let Some(violation) = self.facts.safety.violations.iter().find(|violation| violation.guarantee == id)
         else {
             return Err(Diagnostic::from_key("why.holds").with("guarantee", String::from(id)));
         };
@@ -267,7 +266,7 @@ pub(super) fn need_index(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic
 }
 
 fn parse_index(word: Word<'_>) -> Result<u64, Diagnostic> {
-    parse_number(word.text).filter(|index| *index > 0).ok_or_else(|| error_at("error.count", word))
+    parse_number(word.text).filter(|index| *index > 0).ok_or_else(|| bad_argument("error.count", word))
 }
 
 /// A number as the id of a moment. One that is too large becomes an id that no moment has.

@@ -123,7 +123,7 @@ fn hold_election(sim: &mut dyn Simulation, node: NodeId) -> ElectionResult {
 /// Delivers a message to or from the candidate that was sent after the step `start`.
 fn deliver_next(sim: &mut dyn Simulation, candidate: NodeId, start: u64) -> Option<Step> {
     let mut messages: Vec<_> =
-        sim.messages_in_flight().into_iter().map(|flight| flight.shared_message()).collect();
+        sim.messages_in_flight().into_iter().map(|flight| flight.message.clone()).collect();
     messages.retain(|message| {
         let involves_candidate = message.from() == candidate || message.to() == candidate;
         message.sent_in_step() > start
@@ -169,7 +169,7 @@ fn cause_of_denial(reason: &Reason, protocol: &str) -> UiText {
     if reason.bug.is_some() || !catalog.has(&key) || catalog.get(&key).is_empty() {
         return text;
     }
-    UiText { key: key.into(), ..text }
+    text.reworded(key)
 }
 
 /// Fires a node's election timer. If a bug lets the node name a leader, it names itself.

@@ -11,7 +11,7 @@ use synod::catalog::{Recording, Setup, TraceReader};
 use synod::history::History;
 use synod::history::timeline::Timeline;
 use synod::i18n::Language;
-use synod::model::{AdminCommand, Event, InjectedBug, NodeFacts, NodeId, PartitionGroups, Rule};
+use synod::model::{AdminCommand, Event, InjectedBug, NodeFacts, NodeId, PartitionGroups, ReadMode, Rule};
 use synod::session::describe;
 use synod::sim::Step;
 use synod::trace::trace;
@@ -33,7 +33,7 @@ pub fn wrong(recording: &Arc<Recording>) -> Option<(u32, Vec<&'static Rule>, Str
         let rules = step.reasons.iter().map(|reason| reason.rule).collect();
         let said =
             || format!("{} {:?}", describe::line(0, &step, profile, Language::En.catalog()), step.violations);
-        (!step.is_correct()).then(|| (recorded.location.1, rules, said()))
+        (!step.is_correct()).then(|| (recorded.location.line, rules, said()))
     })
 }
 
@@ -66,7 +66,7 @@ pub fn own(setup: &Setup, seed: u64, most: usize) -> (Vec<(Event, u64)>, Option<
             (34..40, Some(id)) => Event::Duplicate(id),
             (40..53, Some(id)) => Event::Deliver(id),
             (53, _) => Event::Admin(node, AdminCommand::Compact),
-            (54, _) => Event::Read(node, "x".into(), "index"),
+            (54, _) => Event::Read(node, "x".into(), ReadMode::Index),
             (55, _) => Event::Partition(PartitionGroups(vec![[node].into_iter().collect()])),
             (56..60, _) => Event::Heal(None),
             (60, _) => Event::Timeout(node, setup.profile().timers[0], None),

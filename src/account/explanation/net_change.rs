@@ -35,15 +35,15 @@ fn without_lost_heartbeat_replies<'a>(
 ) -> Vec<&'a StepDescription> {
     let timeline = Timeline::through(context.history, context.previous);
     let answers_heartbeat = |description: &StepDescription| {
-        description.step.message().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
+        description.step.message.as_deref().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
     };
     let answers_entries = |description: &StepDescription| {
-        description.step.message().is_some_and(is_acknowledgment) && !answers_heartbeat(description)
+        description.step.message.as_deref().is_some_and(is_acknowledgment) && !answers_heartbeat(description)
     };
 
     let mut kept = Vec::from_iter(descriptions);
     if descriptions.iter().any(answers_entries) {
-        kept.retain(|description| description.step.loss_reason.is_none() || !answers_heartbeat(description));
+        kept.retain(|description| description.step.drop_cause.is_none() || !answers_heartbeat(description));
     }
     kept
 }
@@ -104,7 +104,7 @@ fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> boo
 
 /// Groups the statements that belong to one series. A step that violates a guarantee keeps its own, with their causes.
 fn into_series(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Vec<Statement>> {
-    let violating = descriptions.iter().filter(|description| !description.step.violations().is_empty());
+    let violating = descriptions.iter().filter(|description| !description.step.violations.is_empty());
     let violating: Vec<u64> = violating.map(|description| description.step.number).collect();
 
     let mut all: Vec<Vec<Statement>> = Vec::new();
@@ -167,8 +167,7 @@ pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
 /// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a last
 /// step keeps its own statement, because it is then the subject of the explanation.
 pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
-    let Some(position) =
-        descriptions.iter().position(|description| !description.step.violations().is_empty())
+    let Some(position) = descriptions.iter().position(|description| !description.step.violations.is_empty())
     else {
         return statements;
     };

@@ -50,7 +50,7 @@ fn refine_active(description: &mut StepDescription) {
 
 /// Names the command that another replica has applied in the same place of its order.
 fn name_conflicting_command(description: &mut StepDescription) {
-    let conflict = description.step.violations().iter().find(|violation| violation.guarantee == "same_order");
+    let conflict = description.step.violations.iter().find(|violation| violation.guarantee == "same_order");
     let Some(conflict) = conflict.cloned() else { return };
 
     if let Some(execution) = description.action_mut(&active::rules::EXECUTE) {

@@ -132,7 +132,7 @@ impl Connection {
         self.process = None;
 
         // A server that has exited did so at the first request without a response.
-        let has_exited = matches!(ErrorKind::of(&error), ErrorKind::Program(ProgramError::Exited { .. }));
+        let has_exited = matches!(error.error_kind, Some(ErrorKind::Program(ProgramError::Exited { .. })));
         if !has_exited {
             for request in &batch[..index] {
                 if let Err(earlier_error) = self.ask_process(request) {

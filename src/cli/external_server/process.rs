@@ -5,7 +5,7 @@
 
 use super::lifetime::{self, is_cancelled};
 use super::output::{MAX_LINE_BYTES, SharedOutput, Stream, collect_in_background, error_summary, excerpt};
-use crate::model::UiText;
+use crate::model::{ErrorKind, ProgramError, UiText};
 use crate::storage::files;
 use std::io::Write;
 use std::process::{Child, ChildStdin};
@@ -146,18 +146,21 @@ impl ServerProcess {
     /// The error for a program that has ended. Its own error message is preferred to `not_json`.
     fn exit_error(&self, not_json: Option<UiText>) -> UiText {
         let Some(summary) = error_summary(&self.output.wait_for_errors(EXIT_GRACE)) else {
-            return not_json.unwrap_or_else(|| UiText::plain("written.ended-silently"));
+            return not_json.unwrap_or_else(|| {
+                UiText::plain("written.ended-silently")
+                    .of_kind(ErrorKind::Program(ProgramError::Exited { has_message: false }))
+            });
         };
 
-        let key = if self.has_answered {
-            "written.ended"
+        // The first request may be to blame, so see what the program does without one.
+        let is_startup_error =
+            !self.has_answered && error_without_requests(&self.command).is_some_and(|error| error == summary);
+        let (key, error) = if is_startup_error {
+            ("written.no-start", ProgramError::NotStarted)
         } else {
-            // The first request may be to blame, so see what the program does without one.
-            let is_startup_error =
-                error_without_requests(&self.command).is_some_and(|error| error == summary);
-            if is_startup_error { "written.no-start" } else { "written.ended" }
+            ("written.ended", ProgramError::Exited { has_message: true })
         };
-        UiText::plain(key).with("words", summary)
+        UiText::plain(key).of_kind(ErrorKind::Program(error)).with("words", summary)
     }
 
     /// Closes the server's input, and returns its standard error once it exits or the time is up.

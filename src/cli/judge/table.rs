@@ -3,7 +3,7 @@
 use super::students::{Grades, Row};
 use crate::cli::report::{CommandResult, Output};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, width};
+use crate::i18n::text_layout::{Alignment, table};
 use crate::judge::problems::Severity;
 use crate::judge::verdict::VerdictKind;
 use crate::model::text::escape_controls;
@@ -28,12 +28,12 @@ pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> CommandResult 
     let (students, loose_files) = rows.split_at(*in_subfolders);
     let mut lines = Vec::new();
     if !students.is_empty() {
-        lines.extend(align(&grid(students, catalog)));
+        lines.extend(table(&grid(students, catalog), Alignment::Left));
     }
     if !students.is_empty() && !loose_files.is_empty() {
         lines.push(String::new());
     }
-    lines.extend(align(&list(loose_files, catalog)));
+    lines.extend(table(&list(loose_files, catalog), Alignment::Left));
 
     let mut out = Output::new();
     for line in lines {
@@ -134,22 +134,4 @@ fn grid(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
         lines.push(cells);
     }
     lines
-}
-
-/// Pads the cells so that they form columns.
-fn align(lines: &[Vec<String>]) -> Vec<String> {
-    let mut widths = vec![0; lines.first().map_or(0, Vec::len)];
-    for line in lines {
-        for (column_width, cell) in widths.iter_mut().zip(line) {
-            *column_width = width(cell).max(*column_width);
-        }
-    }
-
-    let mut aligned = Vec::new();
-    for line in lines {
-        let cells: Vec<String> =
-            line.iter().zip(&widths).map(|(cell, columns)| pad(cell, *columns, "")).collect();
-        aligned.push(cells.join("  ").trim_end().to_string());
-    }
-    aligned
 }

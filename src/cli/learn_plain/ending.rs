@@ -17,7 +17,7 @@ impl PlainLesson {
             let position =
                 milestone.completion(self.catalog).unwrap_or_else(|| milestone.position(self.catalog));
             self.out.line(format!("\n{position}"));
-        } else if self.runner.lesson().rule().is_some() {
+        } else if !self.runner.lesson().rule.is_empty() {
             let (heading, rule) = self.runner.summary();
             self.out.line(format!("{heading}\n{rule}"));
         }

@@ -95,7 +95,7 @@ fn task_title(runner: &Runner, catalog: &MessageCatalog) -> String {
 fn reveals_solution(runner: &Runner) -> bool {
     match runner.position().page {
         Page::Text | Page::Exercise | Page::Exam => false,
-        Page::End if runner.lesson().exam().is_some() => true,
+        Page::End if runner.lesson().exam.is_some() => true,
         _ => runner.task().kind != TaskKind::Read,
     }
 }
@@ -104,7 +104,7 @@ fn reveals_solution(runner: &Runner) -> bool {
 fn add_solution(sheet: &mut Sheet, runner: &mut Runner) {
     // Without an exam question, the last page has no answer to show.
     let is_last_page = runner.position().page == Page::End;
-    if is_last_page && runner.lesson().exam().is_none() {
+    if is_last_page && runner.lesson().exam.is_none() {
         return;
     }
 

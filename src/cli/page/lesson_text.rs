@@ -48,7 +48,7 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
     let around_command: Vec<&str> = instructions.split(info.command).collect();
 
     let paragraphs = if page == Page::End { exam_paragraphs(runner) } else { paragraphs(runner) };
-    let ends_without_exam = page == Page::End && runner.lesson().exam().is_none();
+    let ends_without_exam = page == Page::End && runner.lesson().exam.is_none();
     let (ending_heading, ending) = runner.summary();
 
     // The names on the left are those of the template.

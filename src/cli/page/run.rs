@@ -272,7 +272,7 @@ impl Slide {
         let summary = only_event.filter(|_| !self.lines.is_empty()).or_else(|| self.summary(catalog));
         let all_events = catalog.fill("page.all-events", &[("count", events.len().into())]);
 
-        let violations = self.steps.iter().flat_map(|description| description.step.violations());
+        let violations = self.steps.iter().flat_map(|description| &description.step.violations);
         let broken: Vec<String> =
             violations.map(|violation| describe::violation(violation, catalog)).collect();
         context! { is_back => self.is_back, remarks => self.remarks, lines => self.lines, summary, broken, all_events, events }

@@ -330,8 +330,7 @@ fn describe_step(
     let step = &description.step;
 
     // The run does not show an earlier message being sent, so it lists the message's fields.
-    let was_in_flight =
-        start.messages.iter().any(|flight| step.event == Event::Deliver(flight.message().id()));
+    let was_in_flight = start.messages.iter().any(|flight| step.event == Event::Deliver(flight.message.id()));
     let event_catalog = if was_in_flight { catalog.language.with_detail(true).catalog() } else { catalog };
     let mut sentences = vec![without_id(describe::event(step, event_catalog), step)];
 
@@ -349,6 +348,6 @@ fn describe_step(
 
 /// Removes the id of the step's message, which means nothing on paper.
 fn without_id(sentence: String, step: &Step) -> String {
-    let Some(id) = step.message().map(|message| message.id()) else { return sentence };
+    let Some(id) = step.message.as_deref().map(|message| message.id()) else { return sentence };
     sentence.replace(&format!(" ({id})"), "").replace(&format!("（{id}）"), "")
 }

@@ -5,7 +5,7 @@ use super::formats::{csv_field, for_spreadsheets, json_text};
 use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, width, wrap};
+use crate::i18n::text_layout::{self, Alignment, wrap};
 use crate::model::UiText;
 use crate::model::text::{escape_controls, join};
 use crate::progress::record::Progress;
@@ -66,9 +66,9 @@ impl Report<'_> {
         rows.extend(self.students.iter().map(|student| self.table_row(student, &columns)));
 
         let introduction = wrap(&self.introduction(), QUESTION_WIDTH).join("\n");
-        let table = align(&rows, columns.len() + 1);
+        let table = text_layout::table(&rows, Alignment::Left).join("\n");
         let missed = missed_text(&self.missed(), self.catalog);
-        format!("{introduction}\n\n{table}{missed}")
+        format!("{introduction}\n\n{table}\n{missed}")
     }
 
     fn introduction(&self) -> String {
@@ -201,24 +201,6 @@ fn add_fields(object: &mut Value, fields: &[(&str, usize)]) {
     for &(name, count) in fields {
         object[name] = count.into();
     }
-}
-
-/// Pads the cells so that they form columns.
-fn align(rows: &[Vec<String>], column_count: usize) -> String {
-    // The last cell of a row is not measured, so an error message widens no column.
-    let mut widths = vec![0; column_count];
-    for row in rows {
-        for (column, cell) in row[..row.len() - 1].iter().enumerate() {
-            widths[column] = width(cell).max(widths[column]);
-        }
-    }
-
-    let mut text = String::new();
-    for row in rows {
-        let cells = row.iter().zip(&widths).map(|(cell, columns)| pad(cell, width(cell).max(*columns), ""));
-        text += &format!("{}\n", join(cells, "  ").trim_end());
-    }
-    text
 }
 
 /// The list of missed questions after a blank line, or nothing if there are none.

@@ -93,8 +93,8 @@ impl Grader<'_> {
             if external_server::is_cancelled() {
                 return Ok(Some(TestFailure::Other));
             }
-            if let Some(error) = subject.program().first_error()
-                && ErrorKind::of(&error) == ErrorKind::Program(ProgramError::NotStarted)
+            if let Some(error) = subject.program.first_error()
+                && error.error_kind == Some(ErrorKind::Program(ProgramError::NotStarted))
             {
                 self.give_up(&self.catalog.format(&error), results);
                 return Ok(Some(TestFailure::NotStarted));
@@ -120,7 +120,7 @@ impl Grader<'_> {
             return Ok(Some(TestFailure::Incomplete));
         }
 
-        let failure = self.test_cluster(subject.program(), results)?;
+        let failure = self.test_cluster(&subject.program, results)?;
         if unimplemented.is_empty() || !matches!(failure, None | Some(TestFailure::Incomplete)) {
             return Ok(failure);
         }
@@ -205,7 +205,7 @@ impl Grader<'_> {
         let mut step = step.clone();
         let exit = ProgramError::Exited { has_message: true };
         if has_printed
-            && let Some(reason) = step.reasons.iter_mut().find(|reason| reason.program_error() == Some(exit))
+            && let Some(reason) = step.reasons.iter_mut().find(|reason| reason.program_error == Some(exit))
         {
             reason.text_name = "written.ended-see-output";
         }

@@ -5,7 +5,7 @@
 
 use crate::catalog::Setup;
 use crate::i18n::MessageCatalog;
-use crate::model::{Diagnostic, NodeId, UiText};
+use crate::model::{Diagnostic, NodeId};
 use crate::session::{Session, what_if};
 use crate::what_if::story::AnnotatedRun;
 use crate::what_if::{FailingRun, Failure, SearchResult, WhatIfReport};
@@ -18,7 +18,7 @@ pub fn of(report: &WhatIfReport, setup: &Setup, catalog: &MessageCatalog) -> Res
         None => Value::Null,
     };
 
-    let untried = report.untried.iter().filter_map(untried_id);
+    let untried = report.untried.iter().map(|kind| kind.id);
 
     Ok(json!({
         "protocol": setup.profile().name,
@@ -61,9 +61,4 @@ fn run(finding: &FailingRun, catalog: &MessageCatalog) -> Result<Value, Diagnost
         run["events_before_recovery"] = prefix.into();
     }
     Ok(run)
-}
-
-/// The id of something that was not tried, which a report has only as the end of a catalog key.
-fn untried_id(text: &UiText) -> Option<&str> {
-    text.key.split("untried-").nth(1)
 }

@@ -15,7 +15,7 @@ use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
 use crate::history::History;
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, width};
+use crate::i18n::text_layout::{self, Alignment};
 use crate::model::{Event, NodeFacts, UiText};
 use crate::session::Session;
 use crate::what_if::story::{self, AnnotatedRun, AnnotatedStep};
@@ -132,7 +132,7 @@ impl Writer<'_> {
         if let Some(actions) = &scene.actions {
             return Some(self.describe_server_step(scene, actions));
         }
-        if scene.step.violations().is_empty() {
+        if scene.step.violations.is_empty() {
             return None;
         }
 
@@ -213,7 +213,7 @@ impl Writer<'_> {
     /// with a violation.
     fn with_marks(&self, mut text: String, scene: &AnnotatedStep) -> String {
         let catalog = self.catalog;
-        for violation in scene.step.violations() {
+        for violation in &scene.step.violations {
             if is_proof_invariant(violation.guarantee) {
                 let name = String::from(catalog.get(&format!("guarantee.{}.name", violation.guarantee)));
                 text = catalog.fill("what-if.with-note", &[("text", text.into()), ("name", name.into())]);
@@ -252,10 +252,9 @@ enum VerbForm {
 
 /// A line for each node, with its role and what it has stored.
 fn final_state(nodes: &[NodeFacts], catalog: &MessageCatalog) -> Vec<String> {
-    let roles: Vec<String> =
-        nodes.iter().map(|node| format!("{} {}", node.id, catalog.get(node.status.role_key))).collect();
-    let columns = roles.iter().map(|role| width(role)).max().unwrap_or(0) + 2;
-
-    let lines = nodes.iter().zip(roles);
-    lines.map(|(node, role)| pad(&role, columns, "") + &catalog.format(&story::stored_state(node))).collect()
+    let rows = nodes.iter().map(|node| {
+        let role = format!("{} {}", node.id, catalog.get(node.status.role_key));
+        vec![role, catalog.format(&story::stored_state(node))]
+    });
+    text_layout::table(&rows.collect::<Vec<_>>(), Alignment::Left)
 }

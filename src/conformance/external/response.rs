@@ -4,7 +4,7 @@
 //! `disk`. `AnswerFields` wraps a JSON object, and reads its fields with their types.
 
 use crate::conformance::{NO_ROUND, NO_SERIAL, NO_TRANSFER, RecordedState};
-use crate::model::{Diagnostic, Entry, Log, NodeId, PerNode};
+use crate::model::{Diagnostic, Entry, ErrorKind, Log, NodeId, PerNode, ProgramError};
 use crate::protocol::Input;
 use crate::protocol::external::{AnswerFields, Stimulus, handles_restart, is_zero_value};
 use crate::protocol::raft::message::{AppendEntries, AppendEntriesReply, Message, RequestVote};
@@ -207,12 +207,12 @@ fn read_message(fields: &AnswerFields<'_>, log: &Log) -> Result<(NodeId, Message
             last_log_term: read_log_term(fields, "last_log_term")?,
             is_transfer: NO_TRANSFER,
         }),
-        "request_vote_response" => Message::VoteReply(term, fields.flag("vote_granted")?),
+        "request_vote_response" => Message::VoteReply { term, vote_granted: fields.flag("vote_granted")? },
         "append_entries" => Message::AppendEntries(read_append_entries(fields, term, log)?),
         "append_entries_response" => {
             let success = fields.flag("success")?;
             let match_index = if success { fields.number("match_index")? } else { 0 };
-            Message::AppendReply(AppendEntriesReply { term, success, match_index, round: NO_ROUND })
+            Message::AppendReply(AppendEntriesReply::new(term, success, match_index, NO_ROUND))
         }
         other => return Err(Diagnostic::unknown_word("written.type", other, MESSAGE_TYPES)),
     };
@@ -226,7 +226,9 @@ fn read_append_entries(
 ) -> Result<AppendEntries, Diagnostic> {
     let prev_log_index = fields.number("prev_log_index")?;
     if prev_log_index > leader_log.last_index() {
-        let error = Diagnostic::from_key("written.beyond-log").with("actual", prev_log_index);
+        let error = Diagnostic::from_key("written.beyond-log")
+            .of_kind(ErrorKind::Program(ProgramError::BeyondLog))
+            .with("actual", prev_log_index);
         return Err(error.with("last", leader_log.last_index()));
     }
 

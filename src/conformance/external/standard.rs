@@ -192,7 +192,9 @@ fn with_entries(mut log: Log, entries: &[LogEntry<'_>], similar: &Log) -> Option
 fn read_message(mut sent: SentMessage<'_>, log: &Log, nodes: NodeSet) -> Option<(NodeId, Message)> {
     let message = match sent.r#type {
         "request_vote" => Message::RequestVote(sent.take_request_vote()?),
-        "request_vote_response" => Message::VoteReply(sent.term.value, sent.vote_granted.take()?),
+        "request_vote_response" => {
+            Message::VoteReply { term: sent.term.value, vote_granted: sent.vote_granted.take()? }
+        }
         "append_entries" => Message::AppendEntries(sent.take_append_entries(log)?),
         "append_entries_response" => Message::AppendReply(sent.take_append_reply()?),
         _ => return None,
@@ -242,7 +244,7 @@ impl SentMessage<'_> {
         if !success && match_index > 0 {
             return None;
         }
-        Some(AppendEntriesReply { term: self.term.value, success, match_index, round: NO_ROUND })
+        Some(AppendEntriesReply::new(self.term.value, success, match_index, NO_ROUND))
     }
 
     fn has_fields_left(&self) -> bool {

@@ -37,7 +37,7 @@ impl MissingLines<'_, '_> {
 
     /// The votes, leaders and committed entries of all terms up to this step.
     fn history(&self) -> &RaftRecord {
-        raft_record(self.past.safety())
+        raft_record(self.past.safety)
     }
 
     fn stayed_leader(&self, assumed: &RecordedState) -> bool {
@@ -138,7 +138,7 @@ impl MissingLines<'_, '_> {
         let Case { before, received, out, recording, number, .. } = *self.case;
         let had_vote = before.term() == term && before.votes_granted.contains(voter);
         let receives_vote = out.sender == Some(voter)
-            && matches!(received, Some(Message::VoteReply(reply_term, true)) if *reply_term == term);
+            && matches!(received, Some(Message::VoteReply { term: reply_term, vote_granted: true }) if *reply_term == term);
         if had_vote || receives_vote {
             return true;
         }

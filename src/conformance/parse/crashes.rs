@@ -65,7 +65,7 @@ impl TraceReader {
             step.event = Event::SpontaneousStep(id);
             step.is_from_killed_process = true;
             step.state = None;
-            if step.location().has_line() {
+            if step.location.has_line() {
                 self.audit.warn_about(Warning::DeadNode, name);
             }
         }

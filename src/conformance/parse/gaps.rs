@@ -91,7 +91,7 @@ impl Recording {
     /// earlier reply, since a node counts replies over several steps.
     pub(crate) fn gap_behind(&self, step: u64) -> Option<FieldGap> {
         let step_index = (step as usize).checked_sub(1)?;
-        let location = self.steps.get(step_index)?.location();
+        let location = self.steps.get(step_index)?.location;
         if let Ok(index) = self.gaps.by_location.binary_search_by_key(&location, |gap| gap.location) {
             return Some(self.gaps.by_location[index]);
         }

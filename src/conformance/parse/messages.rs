@@ -31,7 +31,9 @@ impl TraceReader {
 
         let message = match message_type {
             "request_vote" => Message::RequestVote(self.read_request_vote(raw)),
-            "request_vote_response" => Message::VoteReply(raw.term.or_zero(), raw.vote_granted.is_set()),
+            "request_vote_response" => {
+                Message::VoteReply { term: raw.term.or_zero(), vote_granted: raw.vote_granted.is_set() }
+            }
             "append_entries" => Message::AppendEntries(self.read_append_entries(raw, route)?),
             "install_snapshot" => Message::InstallSnapshot(self.read_install_snapshot(raw, route)?),
             reply_type => Message::AppendReply(self.read_append_reply(raw, reply_type, route)),
@@ -99,7 +101,7 @@ impl TraceReader {
             // The paper's reply has no index, so it is inferred from the logs of the two nodes.
             self.log_of(route.from).common_prefix_len(self.log_of(route.to))
         };
-        AppendEntriesReply { term: raw.term.or_zero(), success, match_index, round: NO_ROUND }
+        AppendEntriesReply::new(raw.term.or_zero(), success, match_index, NO_ROUND)
     }
 
     /// A log that has the entry with this index and term, preferably the sender's or the receiver's. Logs with the same

@@ -6,45 +6,7 @@
 use super::requirements::Requirement;
 use crate::conformance::Fields;
 use crate::model::rule::RECORDED_VIOLATION;
-use crate::model::{Datum, NodeId, Reason, Rule};
-
-/// What is at stake when a step breaks a requirement.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Risk {
-    /// A term may get two leaders.
-    Elections,
-    /// Logs may diverge, or lose a committed entry.
-    Logs,
-    /// The cluster may stop making progress.
-    Progress,
-    /// The step only departs from the paper.
-    Nothing,
-}
-
-impl Risk {
-    /// The risk that [`Breach::reason`] has recorded. A reason holds only values for its sentences, so the risk is
-    /// stored there as its catalog key.
-    pub(crate) fn of(reason: &Reason) -> Risk {
-        let recorded = reason.argument("risk").to_string();
-        let risks = [Risk::Elections, Risk::Logs, Risk::Progress];
-        risks.into_iter().find(|risk| risk.key() == recorded).unwrap_or(Risk::Nothing)
-    }
-
-    /// The catalog key of the sentence that explains it.
-    pub(crate) fn key(self) -> &'static str {
-        match self {
-            Risk::Elections => "spec.risk-elections",
-            Risk::Logs => "spec.risk-logs",
-            Risk::Progress => "spec.risk-progress",
-            Risk::Nothing => "spec.risk-none",
-        }
-    }
-
-    /// Whether a guarantee is at risk.
-    pub(crate) fn is_unsafe(self) -> bool {
-        matches!(self, Risk::Elections | Risk::Logs)
-    }
-}
+use crate::model::{Datum, NodeId, Reason, Risk, Rule};
 
 /// A requirement that a step has broken. The details are boxed, because almost all steps break none.
 pub(crate) struct Breach(Box<Details>);
@@ -145,7 +107,7 @@ impl Breach {
         let mut reason = Reason::new(rule, node, None);
         reason.arguments.extend(values);
         reason.with("requirement", String::from(requirement.sentence));
-        reason.with("risk", String::from(risk.key()));
+        reason.risk = risk;
         reason.violated_by_with_text(&RECORDED_VIOLATION, key);
         reason
     }

@@ -96,7 +96,8 @@ fn ignores_request_vote(step: &Step<'_>) -> bool {
 
     let is_seen_silent = sent.is_empty() && step.observed.has_replies;
     let is_announced = config.option_is(&CHECK_QUORUM, "on") || config.option_is(&PREVOTE, "on");
-    let grants = sent.iter().any(|(_, message)| matches!(message, Message::VoteReply(_, true)));
+    let grants =
+        sent.iter().any(|(_, message)| matches!(message, Message::VoteReply { vote_granted: true, .. }));
     is_seen_silent || (is_announced && !grants)
 }
 

@@ -67,7 +67,7 @@ pub(super) fn term(step: &Step<'_>) -> Verdict {
 
 fn is_rejection(message: &Message) -> bool {
     match message {
-        Message::VoteReply(_, granted) => !granted,
+        Message::VoteReply { vote_granted: granted, .. } => !granted,
         Message::AppendReply(reply) => !reply.success,
         _ => false,
     }

@@ -35,7 +35,7 @@ pub(super) fn sent(step: &Step<'_>) -> Verdict {
         let sent = Sent { step, to: *to, message };
         match message {
             Message::RequestVote(request) => sent.check_request_vote(request)?,
-            Message::VoteReply(_, granted) => {
+            Message::VoteReply { vote_granted: granted, .. } => {
                 if *granted {
                     sent.check_granted_vote()?;
                 } else {
@@ -80,7 +80,7 @@ impl Step<'_> {
         let Input::Message(from, request) = self.input else { return None };
         let is_pair = matches!(
             (request, reply),
-            (Message::RequestVote(_), Message::VoteReply(..))
+            (Message::RequestVote(_), Message::VoteReply { .. })
                 | (Message::AppendEntries(_) | Message::InstallSnapshot(_), Message::AppendReply(_))
         );
         if is_pair && from == to { Some(request) } else { None }

@@ -38,7 +38,7 @@ fn undone(requirement: &'static Requirement, key: &'static str) -> Breach {
 fn keeps_role(step: &Step<'_>) -> Verdict {
     // The role in which a node has to handle this input, and the requirement that says so.
     let (role, requirement) = match (step.input, step.message()) {
-        (_, Some((_, Message::VoteReply(_, true)))) => (step.before.role, &MAJORITY),
+        (_, Some((_, Message::VoteReply { vote_granted: true, .. }))) => (step.before.role, &MAJORITY),
         (_, Some((_, Message::AppendReply(_)))) => (Role::Leader, &MATCH),
         (Input::Command(_), _) => (Role::Leader, &REQUEST),
         (Input::Timeout, _) => (Role::Leader, &HEARTBEAT),
@@ -198,7 +198,7 @@ fn answers_request(step: &Step<'_>) -> Verdict {
 fn replies_fit_request(step: &Step<'_>) -> Verdict {
     for (to, sent) in step.sent {
         let requirement = match sent {
-            Message::VoteReply(..) => &GRANT,
+            Message::VoteReply { .. } => &GRANT,
             Message::AppendReply(_) => &ACKNOWLEDGE,
             _ => continue,
         };

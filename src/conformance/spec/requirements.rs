@@ -15,8 +15,7 @@
 //!
 //! Two requirements may share a sentence if their risks differ.
 
-use super::Risk;
-use crate::model::Rule;
+use crate::model::{Risk, Rule};
 use crate::protocol::raft::rules;
 
 /// One sentence of the paper.

@@ -112,7 +112,7 @@ impl Notes {
 }
 
 fn guarantee_name(guarantee: &str) -> UiText {
-    UiText { key: format!("guarantee.{guarantee}.name").into(), arguments: Vec::new() }
+    UiText::plain(format!("guarantee.{guarantee}.name"))
 }
 
 /// Says in plain words what has gone wrong, and then names the guarantee, which the learner may not have met yet.

@@ -61,7 +61,7 @@ impl ShownParts {
         let timeline = Timeline::through(history, last);
         let start = timeline.moment_id(start_step).unwrap_or_default();
 
-        let moved: BTreeSet<u64> = moves.iter().map(|moved| moved.message().id).collect();
+        let moved: BTreeSet<u64> = moves.iter().map(|moved| moved.message.id).collect();
         let is_wanted = |step: &u64| {
             if *step <= first_step {
                 self.draws_even_if_idle(*step, &timeline)
@@ -114,7 +114,7 @@ impl ShownParts {
         }
 
         let event = row.steps.first().and_then(|step| timeline.moment(*step)).map(|moment| &moment.event);
-        matches!(event, Some(Event::Timeout(_, timer, _)) if timer.is_heartbeat())
+        matches!(event, Some(Event::Timeout(_, timer, _)) if timer.is_heartbeat)
             && self.focus.hides(Part::Heartbeats)
     }
 

@@ -81,8 +81,8 @@ impl LaneRows {
             likeness::of_messages(&messages).iter().map(|found| found.row).collect();
 
         let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
-        let notes = usize::from(diagram.groups().len() > 1)
-            + links::drawn(diagram).len().max(has_faulty_links.into());
+        let notes =
+            usize::from(diagram.groups.len() > 1) + links::drawn(diagram).len().max(has_faulty_links.into());
         let notes = if state.focus.hides(Part::Links) { 0 } else { notes };
 
         let older = state.trail.iter().take_while(|row| !row.is_after(state.recent_after)).count();
@@ -402,7 +402,7 @@ fn begun_rounds(state: &BoardState) -> usize {
 /// The number of these nodes that are collecting votes.
 fn count_elections(cards: &[Card]) -> usize {
     let tallies = cards.iter().filter_map(|card| card.tally);
-    tallies.filter(|tally| ["tally.votes", "tally.prevotes"].contains(&tally.label_key)).count()
+    tallies.filter(|tally| tally.is_election).count()
 }
 
 /// The lines that a card needs for its tally. The tracker has the votes of an election.

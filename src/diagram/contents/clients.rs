@@ -48,10 +48,10 @@ fn latest_by_node(facts: &Facts) -> Vec<(NodeId, &Request)> {
 
 fn client(request: &Request) -> Client {
     let status_key = match request.status {
-        RequestStatus::Pending => "picture.waits",
-        RequestStatus::Refused(_) => "picture.refused",
-        RequestStatus::Acknowledged(_) => "picture.told",
-        RequestStatus::Unknown => "picture.unknown",
+        RequestStatus::Pending => "diagram.client-waits",
+        RequestStatus::Refused(_) => "diagram.client-refused",
+        RequestStatus::Acknowledged(_) => "diagram.client-told",
+        RequestStatus::Unknown => "diagram.client-unknown",
     };
     Client { node: request.node, command: show::request(request), status_key }
 }

@@ -33,7 +33,9 @@ impl Contents<'_> {
 
 impl PartialEq for Contents<'_> {
     fn eq(&self, other: &Self) -> bool {
-        self.hub == other.hub && self.message.is_of_kind(other.message) && self.fields().eq(other.fields())
+        self.hub == other.hub
+            && self.message.has_same_wording(other.message)
+            && self.fields().eq(other.fields())
     }
 }
 
@@ -57,7 +59,7 @@ pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fa
     let mut found = vec![GroupingKey::default(); messages.len()];
     for index in oldest_first {
         let (message, fate) = messages[index];
-        let is_reply = message.class().is_reply;
+        let is_reply = message.class.is_reply;
         let (hub, peer) = if is_reply { (message.to, message.from) } else { (message.from, message.to) };
         let contents = *numbers.get_or_insert(Contents { hub, message }, index);
 

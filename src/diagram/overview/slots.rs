@@ -82,7 +82,7 @@ impl Past<'_> {
 
         let mut grants = Grants::default();
         for (age, step) in self.steps[..since_crash].iter().enumerate().rev() {
-            if let Some(route) = step.summary().route
+            if let Some(route) = step.summary.route
                 && route.to == exchange.owner
                 && !grants.voters.contains(&route.from)
                 && self.delivered(step).is_some_and(|message| exchange.is_grant(message, route.from))

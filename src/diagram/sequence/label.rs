@@ -21,7 +21,7 @@ const QUALIFIERS: [(&str, &str); 4] = [
 
 /// The label of a step's message, request or timer; empty for other events.
 pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
-    if let Some(message) = step.message() {
+    if let Some(message) = step.message.as_deref() {
         return of_message(message, catalog);
     }
     let text = match &step.event {

@@ -4,13 +4,14 @@
 //! them, and adds whether the step has chosen a value or violated a guarantee.
 
 use super::outline::Span;
-use crate::account::event::{self, DropCause};
+use crate::account::event;
 use crate::account::{Form, Sentence, StepDescription, Weight};
 use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::text::join;
 use crate::model::{AnyInFlight, Event, Facts, NodeSet, UiText};
+use crate::sim::DropCause;
 
 /// How many clauses are kept at the start and at the end of a long result. Those in the middle are left out.
 const LEADING_CLAUSES: usize = 3;
@@ -27,12 +28,12 @@ pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog:
     }
     if let Some(chosen) = &description.chosen {
         let key = if chosen.is_known { "result.chosen" } else { "result.chosen-unknown" };
-        let news = UiText { key: key.into(), ..chosen.statement.outcome(form).text };
+        let news = chosen.statement.outcome(form).text.reworded(key);
         text = catalog.format(&news.with("text", text));
     }
 
     // Violations come first, because a narrow column loses the end of the text.
-    let violations = description.step.violations();
+    let violations = &description.step.violations;
     if !violations.is_empty() {
         let names = violations.iter().map(|violation| catalog.get(&event::guarantee(violation)).to_string());
         let violated = UiText::plain("sequence.violated").with("names", join(names, ", "));
@@ -43,9 +44,9 @@ pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog:
 
 /// Whether a step is good or bad news.
 pub(super) fn tone(description: &StepDescription) -> Tone {
-    if !description.step.violations().is_empty() || description.main().weight == Weight::Bug {
+    if !description.step.violations.is_empty() || description.main().weight == Weight::Bug {
         Tone::Bad
-    } else if description.chosen.is_some() || !description.step.acknowledged().is_empty() {
+    } else if description.chosen.is_some() || !description.step.acknowledged.is_empty() {
         Tone::Good
     } else {
         Tone::Neutral
@@ -60,7 +61,7 @@ fn describe_event(description: &StepDescription, catalog: &MessageCatalog) -> Op
 
     let step = &description.step;
     let key = match step.event {
-        Event::Drop(_) => match DropCause::of(step) {
+        Event::Drop(_) => match step.drop_cause {
             Some(DropCause::ReceiverDown) => "sequence.dropped-down",
             Some(DropCause::LossyNetwork) => "sequence.dropped-at-random",
             Some(DropCause::LinkDown) => "sequence.dropped-cut",
@@ -73,7 +74,7 @@ fn describe_event(description: &StepDescription, catalog: &MessageCatalog) -> Op
         Event::Request(..) | Event::Read(..) => "sequence.receives-request",
         _ => return None,
     };
-    let node = step.message().map(|message| message.to()).or(step.node);
+    let node = step.message.as_deref().map(|message| message.to()).or(step.node);
     Some(catalog.format(&UiText::plain(key).with("node", node)))
 }
 
@@ -150,8 +151,8 @@ pub(super) fn of_fold(span: Span, timeline: &Timeline<'_>, catalog: &MessageCata
 
 /// Where a message in flight is going, and why it cannot arrive.
 pub(super) fn in_flight(flight: &AnyInFlight, facts: &Facts, catalog: &MessageCatalog) -> String {
-    let from = flight.message().from();
-    let to = flight.message().to();
+    let from = flight.message.from();
+    let to = flight.message.to();
     let key = if flight.held {
         "sequence.in-flight-delayed"
     } else if facts.down().contains(to) {

@@ -92,7 +92,7 @@ impl Elections {
 
     /// The messages in flight that belong to the election of a rival.
     pub fn rivals_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, RivalStatus> {
-        let messages = facts.messages.iter().map(|flight| flight.message());
+        let messages = facts.messages.iter().map(|flight| &*flight.message);
         messages
             .filter_map(|message| Some((message.id(), self.rival(news::candidacy(message), facts.step)?)))
             .collect()

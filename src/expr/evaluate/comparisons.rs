@@ -100,9 +100,7 @@ impl<'a> Evaluation<'a> {
             }
             (Value::Ballot(_), _) | (_, Value::Ballot(_)) => Some(left.ballot()?.cmp(&right.ballot()?)),
             (Value::Node(_), _) | (_, Value::Node(_)) => Some(left.node()?.cmp(&right.node()?)),
-            (Value::Message(left), Value::Message(right)) => {
-                Some(left.message().id().cmp(&right.message().id()))
-            }
+            (Value::Message(left), Value::Message(right)) => Some(left.message.id().cmp(&right.message.id())),
             (Value::Entries(left), Value::Entries(right)) if left == right => Some(Ordering::Equal),
             // Records have no order. They are either equal or not comparable.
             (Value::Record(left_fields), Value::Record(right_fields)) => {

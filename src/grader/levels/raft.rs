@@ -126,7 +126,7 @@ fn logs_matter(case: &ObservedStep<'_>) -> bool {
 
 /// A numeric field of the message that a step handled, or 0 if there is none.
 fn message_number(step: &Step, field: &str) -> u64 {
-    match step.message().and_then(|message| message.field(field)) {
+    match step.message.as_deref().and_then(|message| message.field(field)) {
         Some(Datum::Number(number)) => number,
         _ => 0,
     }

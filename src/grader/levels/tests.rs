@@ -1,13 +1,12 @@
 //! Tests that `synod try` and `synod judge` give the same verdict on each step of every variant of the Python Raft.
 
 use crate::catalog::{Replay, TraceReader};
-use crate::conformance::spec::Risk;
 use crate::grader::cases::{self, TestCase};
 use crate::grader::recording::RecordingProgram;
 use crate::grader::subject::ServerUnderTest;
 use crate::grader::tests::{AllCases, CORRECT_RAFTS, PythonServer, WRONG_RAFTS, fixture, has_python};
 use crate::grader::{extra_fields, levels};
-use crate::model::{ExternalProgram, Reason};
+use crate::model::{ExternalProgram, Reason, Risk};
 use crate::protocol::raft::{Raft, Role};
 use crate::sim::Step;
 use serde_json::{Value, json};
@@ -58,7 +57,7 @@ fn judged(case: &TestCase, step: &Step) -> Finding {
 /// Whether a trace can show what `try` has found. It has no disk, compares no commands, and may leave work for later.
 fn is_in_trace(reason: &Reason, variant: &str) -> bool {
     let is_about_commands = variant == "loses-command" && reason.text_name == "log";
-    Risk::of(reason) != Risk::Progress && reason.text_name != "not-persisted" && !is_about_commands
+    reason.risk != Risk::Progress && reason.text_name != "not-persisted" && !is_about_commands
 }
 
 /// Lets a variant handle a case. Returns its step, unless the case does not apply.
@@ -70,7 +69,7 @@ fn handled(case: &TestCase, variant: &str, subject: &ServerUnderTest<'_>) -> Opt
         added = Some(Value::Object(extra.fields).to_string().into());
     }
 
-    let recorder = Arc::new(RecordingProgram::for_case(subject.program().clone(), &case.request, added));
+    let recorder = Arc::new(RecordingProgram::for_case(subject.program.clone(), &case.request, added));
     let (step, _) = case.situation.play(Some(recorder))?;
     let has_no_response = cases::violation(&step).is_some_and(cases::is_failure);
     if has_no_response { None } else { Some(step) }

@@ -28,12 +28,12 @@ pub(super) static SUITE: TestSuite = TestSuite {
 
 /// Whether a participant in doubt has waited long enough to ask. Its timer has the same name as its message.
 fn is_inquiry_timeout(case: &ObservedStep<'_>) -> bool {
-    case.about == "inquire" && case.step.message().is_none()
+    case.about == "inquire" && case.step.message.is_none()
 }
 
 /// Whether a node is asked for the outcome of a transaction.
 fn is_inquiry(case: &ObservedStep<'_>) -> bool {
-    case.about == "inquire" && case.step.message().is_some()
+    case.about == "inquire" && case.step.message.is_some()
 }
 
 /// Whether the coordinator stops waiting for the votes on its only open transaction. With several transactions, the

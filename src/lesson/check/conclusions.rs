@@ -35,7 +35,6 @@ const SEED: u64 = 1;
 
 /// What the search has found out about the conclusion of one task.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TestedConclusion {
     /// The id of the task.
     pub task: String,
@@ -129,13 +128,13 @@ struct Statement<'a> {
 /// The claims and values of a task's conclusion. All languages have the same.
 fn statements(task: &Task) -> Vec<Statement<'_>> {
     let mut found = Vec::new();
-    for (id, expr) in task.claims.iter().filter(|(id, _)| task.conclusion().cites_claim(id.get_ref())) {
+    for (id, expr) in task.claims.iter().filter(|(id, _)| task.conclusion.cites_claim(id.get_ref())) {
         let claim = Some(id.get_ref().as_str());
-        found.push(Statement { claim, expression: expr.compiled(), written: &expr.source, offset: 0 });
+        found.push(Statement { claim, expression: &expr.compiled, written: &expr.source, offset: 0 });
     }
 
-    if let Some((_, prose)) = task.conclusion().all().next() {
-        for placeholder in prose.text.placeholders() {
+    if let Some((_, prose)) = task.conclusion.all().next() {
+        for placeholder in &prose.text.placeholders {
             let PlaceholderContent::Value(expression) = &placeholder.content else { continue };
             found.push(Statement {
                 claim: None,

@@ -13,7 +13,7 @@ use std::ops::RangeInclusive;
 const SENTENCES: RangeInclusive<usize> = 3..=5;
 
 pub(super) fn check_exam(checker: &mut Checker<'_>, playthrough: &Playthrough) {
-    let Some(exam) = checker.lesson.exam() else { return };
+    let Some(exam) = &checker.lesson.exam else { return };
     if !SENTENCES.contains(&exam.answer.len()) {
         let question_span = exam.question.all().next().map_or(0..0, |(_, prose)| prose.source.span());
         checker.report(&question_span, UiText::plain("exam.count").with("count", exam.answer.len()));
@@ -39,7 +39,7 @@ fn check_rule(checker: &mut Checker<'_>, sentence: &Sentence, played_rules: &BTr
 fn check_statement(checker: &mut Checker<'_>, sentence: &Sentence, playthrough: &Playthrough) {
     let Some(expr) = &sentence.holds else { return };
     let last_task = checker.lesson.tasks.len() - 1;
-    let Some(played) = playthrough.played_tasks().get(sentence.after.unwrap_or(last_task)) else { return };
+    let Some(played) = playthrough.played_tasks.get(sentence.after.unwrap_or(last_task)) else { return };
 
     let facts = &played.end().facts;
     if checker.holds(expr, facts) == Some(false) {

@@ -96,7 +96,7 @@ fn check_par(checker: &mut Checker<'_>, task: &Task, goal: &Goal, playthrough: &
 
     if goal.par_proven
         && checker.runs_searches()
-        && let Some(played) = playthrough.played_tasks().last()
+        && let Some(played) = playthrough.played_tasks.last()
     {
         let start = playthrough.cluster_at(played.begin.moment);
         match prove_minimal(&*start, task, goal, events, checker.threads) {
@@ -117,7 +117,7 @@ fn prove_minimal(
 ) -> Result<CompletedSearch, UiText> {
     let inconclusive = UiText::plain("check.par-proven").with("count", par).with("states", MAX_STATES);
     let bounds = bounds_for_solution(start, task, par);
-    let Ok(search) = search_to_end(start, goal.reach.compiled().text(), &bounds, threads) else {
+    let Ok(search) = search_to_end(start, goal.reach.compiled.text(), &bounds, threads) else {
         return Err(inconclusive);
     };
     let Some(shortest) = search.found() else { return Err(inconclusive) };

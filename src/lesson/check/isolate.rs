@@ -15,7 +15,8 @@ use crate::sim::script::ScriptCommand;
 pub(super) fn warnings(lesson: &Lesson, playthrough: &Playthrough) -> Vec<LessonProblem> {
     let mut warnings = Vec::new();
 
-    let commands_of_task = |index| lesson.task_start(index).iter().chain(lesson.tasks[index].commands());
+    let commands_of_task =
+        |index: usize| lesson.tasks[index].start.iter().chain(lesson.tasks[index].commands());
     let all_commands = (0..lesson.tasks.len()).flat_map(commands_of_task).chain(&lesson.start);
     if has_isolate(all_commands)
         && let Ok(mut run) = Session::new(lesson.setup.clone())

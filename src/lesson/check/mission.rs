@@ -3,7 +3,7 @@
 
 use super::Checker;
 use crate::i18n::text_layout::width;
-use crate::lesson::file::Mission;
+use crate::lesson::format::Mission;
 use crate::lesson::format::{Prose, SpannedCommand, Task, Translated};
 use crate::lesson::markup::{key, plain};
 use crate::lesson::mission::MissionProgress;
@@ -25,7 +25,7 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
     let lesson = checker.lesson;
     let task = &lesson.tasks[index];
     let (Some(mission), Some(first_goal)) = (lesson.mission(index), task.expect.first()) else { return };
-    let begin = &playthrough.played_tasks()[index].begin;
+    let begin = &playthrough.played_tasks[index].begin;
     let new_run = || playthrough.run.copy_until(begin.moment);
 
     check_widths(checker, mission, &begin.facts);

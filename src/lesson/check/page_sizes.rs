@@ -15,11 +15,11 @@ pub(super) fn check_page_sizes(checker: &mut Checker<'_>, playthrough: Playthrou
 
     // All pages of a task share one layout.
     for (index, task) in lesson.tasks.iter().enumerate() {
-        let last_text = if task.conclusion().is_empty() { &task.text } else { task.conclusion() };
+        let last_text = if task.conclusion.is_empty() { &task.text } else { &task.conclusion };
         check_layout(checker, &mut measurer, (index, Page::Text), last_text, &task.id);
     }
 
-    if let Some(exam) = lesson.exam() {
+    if let Some(exam) = &lesson.exam {
         for page in [Page::Exam, Page::End] {
             check_layout(checker, &mut measurer, (lesson.tasks.len() - 1, page), &exam.question, &lesson.id);
         }

@@ -11,11 +11,11 @@ use super::unproved::{Finding, MaskedText};
 use super::{Checker, OK, depends_on_run};
 use crate::expr::CompiledExpr;
 use crate::i18n::Language;
-use crate::lesson::file::Mission;
+use crate::lesson::format::Mission;
 use crate::lesson::format::{Claims, Lesson, Prose, Source, Task, Translated};
 use crate::lesson::markup::{PlaceholderContent, Reference, all_keys, key};
 use crate::lesson::playthrough::{Checkpoint, PlayedTask, Playthrough};
-use crate::model::{ABSENT_TEXT, Diagnostic, Facts, UiText};
+use crate::model::{ABSENT_TEXT, Diagnostic, ErrorKind, Facts, UiText};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -65,7 +65,7 @@ impl<'a> Passage<'a> {
 
     /// The references to claims and sources, in all languages.
     fn references(&self) -> impl Iterator<Item = &Reference> {
-        self.texts.iter().flat_map(|(_, prose)| prose.text.references())
+        self.texts.iter().flat_map(|(_, prose)| &prose.text.references)
     }
 
     fn cites_claim(&self, id: &str) -> bool {
@@ -93,7 +93,9 @@ pub(super) fn check_texts(checker: &mut Checker<'_>, playthrough: &Playthrough) 
 
         for (id, _) in claims {
             if !passages.iter().any(|passage| passage.cites_claim(id.get_ref())) {
-                let message = UiText::plain("check.claim-unused").with("word", id.get_ref().clone());
+                let message = UiText::plain("check.claim-unused")
+                    .of_kind(ErrorKind::MissingPart)
+                    .with("word", id.get_ref().clone());
                 checker.report(&id.span(), message);
             }
         }
@@ -101,7 +103,11 @@ pub(super) fn check_texts(checker: &mut Checker<'_>, playthrough: &Playthrough) 
 
     for Source { id, .. } in &checker.lesson.sources {
         if !cited_sources.contains(id.get_ref()) {
-            checker.report_inside(id, 0, Diagnostic::about_word("check.source-unused", id.get_ref()));
+            checker.report_inside(
+                id,
+                0,
+                Diagnostic::about_word("check.source-unused", id.get_ref()).of_kind(ErrorKind::MissingPart),
+            );
         }
     }
 }
@@ -111,7 +117,7 @@ fn check_passage(checker: &mut Checker<'_>, passage: &Passage<'_>, claims: &Clai
     for (language, prose) in &passage.texts {
         check_values(checker, prose, passage.facts);
         check_secret(checker, prose);
-        for reference in prose.text.references() {
+        for reference in &prose.text.references {
             check_reference(checker, prose, reference, claims);
         }
         check_unproved(checker, prose, *language, passage.kind, claims);
@@ -154,7 +160,7 @@ fn check_unproved(
 /// Whether the number at this byte offset is inside a claim whose expression has the same number.
 fn is_claimed(prose: &Prose, offset: usize, claims: &Claims) -> bool {
     let number = prose.text.source()[offset..].split(|ch: char| !ch.is_ascii_digit()).next();
-    let references = prose.text.references();
+    let references = &prose.text.references;
     let Some(reference) = references.iter().find(|reference| reference.at.contains(&offset)) else {
         return false;
     };
@@ -170,20 +176,20 @@ fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>
         vec![Scope { claims: NO_CLAIMS, passages: lesson_passages(lesson, playthrough.begin.as_ref()) }];
 
     for (task_index, task) in lesson.tasks.iter().enumerate() {
-        let played = playthrough.played_tasks().get(task_index);
+        let played = playthrough.played_tasks.get(task_index);
         let mut passages = task_passages(task, played);
         let begin = played.map(|played| &played.begin);
-        passages.extend(lesson.extras(task_index).map(|extras| Passage::prompt(&extras.proof, begin)));
+        passages.push(Passage::prompt(&task.proof, begin));
         if let Some(mission) = lesson.mission(task_index) {
             passages.extend(mission_passages(mission, begin));
         }
         scopes.push(Scope { claims: &task.claims, passages });
 
         for (beat_index, beat) in task.beats.iter().enumerate() {
-            let end = played.and_then(|played| played.after_beats().get(beat_index));
+            let end = played.and_then(|played| played.after_beats.get(beat_index));
             scopes.push(Scope {
                 claims: &beat.claims,
-                passages: vec![Passage::statement(beat.explanation(), end)],
+                passages: vec![Passage::statement(&beat.explanation, end)],
             });
         }
     }
@@ -198,14 +204,14 @@ fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>
 /// The texts about the lesson as a whole.
 fn lesson_passages<'a>(lesson: &'a Lesson, start: Option<&'a Checkpoint>) -> Vec<Passage<'a>> {
     let mut passages = vec![Passage::title(&lesson.title, start), Passage::prompt(&lesson.objective, start)];
-    if let Some(exam) = lesson.exam() {
+    if let Some(exam) = &lesson.exam {
         passages.push(Passage::general(&exam.question));
         passages.extend(exam.answer.iter().map(|sentence| Passage::general(&sentence.text)));
     }
-    if let Some(topic) = lesson.topic() {
-        passages.push(Passage::general(topic));
+    passages.push(Passage::general(&lesson.topic));
+    if !lesson.rule.is_empty() {
+        passages.push(Passage::general(&lesson.rule));
     }
-    passages.extend(lesson.rule().map(Passage::general));
     passages
 }
 
@@ -224,7 +230,7 @@ fn task_passages<'a>(task: &'a Task, played: Option<&'a PlayedTask>) -> Vec<Pass
 
     let end = played.filter(|played| played.has_all_beats_of(task)).map(PlayedTask::end);
     passages.extend(task.options.iter().map(|option| Passage::statement(&option.why, end)));
-    passages.push(Passage::statement(task.conclusion(), end));
+    passages.push(Passage::statement(&task.conclusion, end));
     passages
 }
 
@@ -258,7 +264,9 @@ fn check_translations(checker: &mut Checker<'_>, passage: &Passage<'_>) {
     let Some(((original_language, original), translations)) = passage.texts.split_first() else { return };
     for language in &checker.lesson.languages {
         if !passage.texts.iter().any(|(known, prose)| known == language && !prose.text.is_empty()) {
-            let message = UiText::plain("check.no-language").with("language", language.code().to_string());
+            let message = UiText::plain("check.no-language")
+                .of_kind(ErrorKind::MissingTranslation)
+                .with("language", language.code().to_string());
             checker.report(&original.source.span(), message);
         }
     }
@@ -300,6 +308,7 @@ fn compare_translations(checker: &mut Checker<'_>, original: &Translation<'_>, t
         // The error points at the text that has fewer.
         let lacking = if in_original < in_translated { original } else { translated };
         let message = UiText::plain("check.other")
+            .of_kind(ErrorKind::MissingPart)
             .with("word", part.clone())
             .with("language", lacking.language.code().to_string())
             .with("most", in_original.max(in_translated))
@@ -311,7 +320,7 @@ fn compare_translations(checker: &mut Checker<'_>, original: &Translation<'_>, t
 /// The parts of a text that must be the same in every language: claims, sources and values.
 fn invariant_parts(prose: &Prose) -> Vec<String> {
     let mut parts = Vec::new();
-    for reference in prose.text.references() {
+    for reference in &prose.text.references {
         if reference.is_source {
             parts.push(format!("[[src:{}]]", reference.id));
         } else if reference.id != OK {
@@ -319,7 +328,7 @@ fn invariant_parts(prose: &Prose) -> Vec<String> {
         }
     }
 
-    for placeholder in prose.text.placeholders() {
+    for placeholder in &prose.text.placeholders {
         parts.push(match &placeholder.content {
             PlaceholderContent::Key(name) => format!("key(\"{name}\")"),
             PlaceholderContent::Number(name) => name.clone(),
@@ -345,7 +354,7 @@ fn without_strings(expression: &str) -> String {
 
 /// Checks that each value can be computed and that each named key and label exists.
 fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Arc<Facts>>) {
-    for placeholder in prose.text.placeholders() {
+    for placeholder in &prose.text.placeholders {
         if let Some(error) = placeholder_error(&placeholder.content, facts) {
             checker.report_inside(&prose.source, placeholder.at.start, error);
         }
@@ -417,7 +426,10 @@ fn check_reference(checker: &mut Checker<'_>, prose: &Prose, reference: &Referen
         ("check.claim", ids.map(|id| id.get_ref().as_str()).chain([OK]).collect())
     };
     if !known.contains(&reference.id.as_str()) {
-        let error = Diagnostic::about_word(key, &reference.id);
+        let mut error = Diagnostic::about_word(key, &reference.id);
+        if !reference.is_source {
+            error = error.of_kind(ErrorKind::MissingPart);
+        }
         checker.report_inside(&prose.source, reference.at.start, error.suggest_nearest(&reference.id, known));
     }
 }

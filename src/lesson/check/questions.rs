@@ -36,9 +36,7 @@ pub(super) fn warnings(runner: &mut Runner) -> Vec<LessonProblem> {
 
 /// Whether the task before this one has labels of its own, and this one shows the same state without any.
 fn drops_labels(lesson: &Lesson, task: usize, facts: &Facts) -> bool {
-    let has_labels = |task| {
-        let mut labels = lesson.extras(task).into_iter().flat_map(|extras| &extras.picture.labels);
-        labels.any(|label| label.text_in(facts).is_some())
-    };
-    task.checked_sub(1).is_some_and(has_labels) && !has_labels(task) && lesson.task_start(task).is_empty()
+    let has_labels =
+        |task: usize| lesson.tasks[task].picture.labels.iter().any(|label| label.text_in(facts).is_some());
+    task.checked_sub(1).is_some_and(has_labels) && !has_labels(task) && lesson.tasks[task].start.is_empty()
 }

@@ -45,7 +45,7 @@ pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthroug
 fn record_result(checker: &mut Checker<'_>, explore: &Explore, search: &Search, is_proved: Option<bool>) {
     let states = search.progress().states;
     let bounds = search.bounds_as_options();
-    let error_key = match (is_proved, explore.property()) {
+    let error_key = match (is_proved, &explore.property) {
         (Some(true), _) => {
             let id = Some(explore.id.get_ref().clone());
             checker.searches.push(CompletedSearch { id, states, bounds });
@@ -80,7 +80,7 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
     let mut has_states = false;
     let mut has_bound = false;
     for (_, prose) in explore.text.all() {
-        for placeholder in prose.text.placeholders() {
+        for placeholder in &prose.text.placeholders {
             let PlaceholderContent::Number(name) = &placeholder.content else { continue };
             if name == "states" {
                 has_states = true;

@@ -11,7 +11,7 @@ use crate::history::HistoryReader;
 use crate::lesson::article::Excerpt;
 use crate::lesson::format::{Choice, SpannedExpr, Task, TaskKind};
 use crate::lesson::playthrough::{PlayedTask, Playthrough};
-use crate::model::{AnyEnvelope, Diagnostic, Event, Facts, MessageId, UiText, text::join};
+use crate::model::{AnyEnvelope, Diagnostic, ErrorKind, Event, Facts, MessageId, UiText, text::join};
 use crate::sim::Simulation;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,9 +28,9 @@ enum DeliveryOrder {
 }
 
 pub(super) fn check_tasks(checker: &mut Checker<'_>, playthrough: &Playthrough) {
-    for (index, (task, played)) in checker.lesson.tasks.iter().zip(playthrough.played_tasks()).enumerate() {
-        if task.kind != TaskKind::Read && task.conclusion().is_empty() {
-            checker.report(&task.id.span(), UiText::plain("check.no-so"));
+    for (index, (task, played)) in checker.lesson.tasks.iter().zip(&playthrough.played_tasks).enumerate() {
+        if task.kind != TaskKind::Read && task.conclusion.is_empty() {
+            checker.report(&task.id.span(), UiText::plain("check.no-so").of_kind(ErrorKind::MissingPart));
         }
 
         // If the run ended early, the task has no result.
@@ -49,7 +49,7 @@ pub(super) fn check_tasks(checker: &mut Checker<'_>, playthrough: &Playthrough) 
         }
     }
 
-    if playthrough.played_tasks().len() == checker.lesson.tasks.len() {
+    if playthrough.played_tasks.len() == checker.lesson.tasks.len() {
         check_excerpts(checker, playthrough);
     }
 }
@@ -72,7 +72,10 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
     }
 
     match right[..] {
-        [] => checker.report(&task.id.span(), UiText::plain("check.none-true").with("right", ids(&wrong))),
+        [] => checker.report(
+            &task.id.span(),
+            UiText::plain("check.none-true").of_kind(ErrorKind::MissingPart).with("right", ids(&wrong)),
+        ),
         [correct] => {
             if !correct.why.is_empty() {
                 let error = Diagnostic::about_word("check.why-true", correct.id.get_ref());
@@ -82,12 +85,14 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
                 checker.report_inside(
                     &option.id,
                     0,
-                    Diagnostic::about_word("check.no-why", option.id.get_ref()),
+                    Diagnostic::about_word("check.no-why", option.id.get_ref())
+                        .of_kind(ErrorKind::MissingPart),
                 );
             }
         }
         [.., last] => {
-            let message = UiText::plain("check.many-true").with("right", ids(&right));
+            let message =
+                UiText::plain("check.many-true").of_kind(ErrorKind::MissingPart).with("right", ids(&right));
             checker.report_expr(&last.holds, facts, message);
         }
     }
@@ -105,7 +110,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
     let Some(first_condition) = task.expect.first() else { return };
     let descriptions = &task.condition_texts;
     if descriptions.is_empty() {
-        checker.report(&task.id.span(), UiText::plain("check.no-aim"));
+        checker.report(&task.id.span(), UiText::plain("check.no-aim").of_kind(ErrorKind::MissingPart));
     }
 
     let starts_solved = task.is_solved_in(&played.begin.facts);
@@ -210,7 +215,7 @@ fn next_deliverable(replies: &[Arc<dyn AnyEnvelope>], facts: &Facts) -> Option<M
         }
     }
     for flight in &facts.messages {
-        let message = flight.message();
+        let message = &*flight.message;
         if !flight.held && facts.can_deliver(message.from(), message.to()) {
             return Some(message.id());
         }
@@ -221,15 +226,18 @@ fn next_deliverable(replies: &[Arc<dyn AnyEnvelope>], facts: &Facts) -> Option<M
 /// A beat without a sentence must not change the diagram.
 fn check_unexplained_change(checker: &mut Checker<'_>, task_index: usize, task: &Task, played: &PlayedTask) {
     let show = checker.lesson.show(task_index);
-    for (index, (beat, checkpoint)) in task.beats.iter().zip(played.after_beats()).enumerate() {
+    for (index, (beat, checkpoint)) in task.beats.iter().zip(&played.after_beats).enumerate() {
         let Some(first_command) = beat.commands.first() else { continue };
-        if !beat.explanation().is_empty() {
+        if !beat.explanation.is_empty() {
             continue;
         }
 
         let before = Diagram::of(&played.before(index).facts, show);
         if !Diagram::of(&checkpoint.facts, show).same_state_as(&before) {
-            checker.report(&first_command.source.span(), UiText::plain("check.silent"));
+            checker.report(
+                &first_command.source.span(),
+                UiText::plain("check.silent").of_kind(ErrorKind::MissingPart),
+            );
         }
     }
 }

@@ -48,17 +48,17 @@ impl MaskedText {
     pub fn new(text: &Text) -> MaskedText {
         let source = text.source();
         let mut bytes: Vec<u8> = source.bytes().collect();
-        for reference in text.references() {
+        for reference in &text.references {
             mask_reference(&mut bytes, source, reference);
         }
-        for placeholder in text.placeholders() {
+        for placeholder in &text.placeholders {
             bytes[placeholder.at.clone()].fill(MASK);
         }
         for number in list_numbers(source) {
             bytes[number].fill(MASK);
         }
 
-        let exempt = text.references().iter().filter(|reference| reference.id == OK);
+        let exempt = text.references.iter().filter(|reference| reference.id == OK);
         let exempt = exempt.map(|reference| reference.at.clone()).collect();
         MaskedText { text: String::from_utf8(bytes).unwrap_or_default(), exempt }
     }

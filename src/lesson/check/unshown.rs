@@ -8,7 +8,7 @@ use crate::diagram::areas::Area;
 use crate::diagram::board::layout::Fit;
 use crate::i18n::MessageCatalog;
 use crate::lesson::file::LessonProblem;
-use crate::lesson::format::{Beat, Lesson, Prose, Task, TaskKind, Translated};
+use crate::lesson::format::{Lesson, Prose, Task, TaskKind, Translated};
 use crate::lesson::markup::Text;
 use crate::lesson::playthrough::Playthrough;
 use crate::lesson::runner::Runner;
@@ -80,7 +80,10 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<LessonProblem> {
 /// The texts of a task, except for its hints and the descriptions of its conditions.
 fn texts(task: &Task) -> impl Iterator<Item = &Translated<Prose>> {
     let options = task.options.iter().flat_map(|option| [&option.text, &option.why]);
-    [&task.text, task.conclusion()].into_iter().chain(task.beats.iter().map(Beat::explanation)).chain(options)
+    [&task.text, &task.conclusion]
+        .into_iter()
+        .chain(task.beats.iter().map(|beat| &beat.explanation))
+        .chain(options)
 }
 
 /// The first position at which a text names a part that the current task does not show.
@@ -96,7 +99,7 @@ fn first_unshown_mention(
     for word in catalog.get(part.names_key()).split_whitespace() {
         for byte in occurrences(source, word) {
             let is_in_placeholder =
-                prose.text.placeholders().iter().any(|placeholder| placeholder.at.contains(&byte));
+                prose.text.placeholders.iter().any(|placeholder| placeholder.at.contains(&byte));
             let quoted_name = quoted_beside(source, byte, word);
             if !is_in_placeholder && !shows(runner, part, quoted_name, catalog) {
                 mentions.push(byte);
@@ -116,7 +119,7 @@ fn shows(runner: &Runner, part: Part, name: Option<&str>, catalog: &MessageCatal
             let prefix = name.unwrap_or_default();
             has_markdown_table || runner.headings(catalog).iter().any(|heading| heading.starts_with(prefix))
         }
-        Part::Timer => runner.lesson().shows_timeouts(runner.position().task),
+        Part::Timer => runner.lesson().tasks[runner.position().task].shows_timeouts,
         Part::Timeline => task_texts.any(Text::has_timeline),
         // The word “line” names a link of the map, but beside a tutorial excerpt it means a line of code.
         Part::Map => runner.lesson().quote(runner.position().task).is_some() || has_map(runner),

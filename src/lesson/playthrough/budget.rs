@@ -1,6 +1,6 @@
 //! Limits the events that a lesson may play, so that no lesson file can keep the program busy for long.
 
-use crate::model::UiText;
+use crate::model::{ErrorKind, UiText};
 use crate::session::{CommandError, Session};
 use crate::sim::script::ScriptCommand;
 
@@ -19,7 +19,7 @@ const IN_FLIGHT_LIMIT: Limit = Limit { error_key: "check.many-messages", max: 1_
 
 impl Limit {
     fn error(&self) -> CommandError {
-        UiText::plain(self.error_key).with("most", self.max).into()
+        UiText::plain(self.error_key).of_kind(ErrorKind::OverBudget).with("most", self.max).into()
     }
 }
 

@@ -72,7 +72,7 @@ impl<'a> Twin<'a> {
             command => {
                 // Any other error means that the command is impossible in the twin, which skips it.
                 if let Err(CommandError::Invalid(error)) = budget.run(&mut self.run, command)
-                    && error.kind() == ErrorKind::OverBudget
+                    && error.is(ErrorKind::OverBudget)
                 {
                     return Err(file.problem_inside(&played.command.source, 0, error));
                 }

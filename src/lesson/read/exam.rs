@@ -45,7 +45,7 @@ impl LessonReader {
     fn read_text_without_values(&mut self, texts: TextByLanguage, owner: &SpannedText) -> Translated<Prose> {
         let texts = self.read_required_text(texts, owner, &[]);
         for (_, prose) in texts.all() {
-            if let Some(placeholder) = prose.text.placeholders().first() {
+            if let Some(placeholder) = prose.text.placeholders.first() {
                 let error = Diagnostic::from_key("exam.value");
                 self.report_recoverable(|file| {
                     file.problem_inside(&prose.source, placeholder.at.start, error)

@@ -4,7 +4,7 @@ use super::LessonReader;
 use super::fields::{Fields, SpannedText};
 use crate::diagram::board::notes::Group;
 use crate::diagram::board::shards::{MAX_SHARDS, Resharding};
-use crate::lesson::file::TaskExtras;
+use crate::lesson::format::Task;
 use crate::model::{NodeId, NodeSet, UiText};
 use std::sync::Arc;
 
@@ -14,28 +14,23 @@ const MAX_GROUPS: usize = 2;
 const SCHEMES: [(&str, &str); 2] = [("modulo", "modulo"), ("ring", "ring")];
 
 impl LessonReader {
-    /// Parses the extras of the task with this id.
-    pub(super) fn read_extras(&mut self, id: &SpannedText, fields: &mut Fields<'_>) -> TaskExtras {
-        let groups = self.read_tables(fields.tables("group"), LessonReader::read_group);
-        if groups.len() > MAX_GROUPS {
-            self.report(id, UiText::plain("board.too-many-groups").with("most", MAX_GROUPS));
+    /// Parses what a task adds to its pages, and the limits of an exercise.
+    pub(super) fn read_extras(&mut self, task: &mut Task, fields: &mut Fields<'_>) {
+        task.groups = self.read_tables(fields.tables("group"), LessonReader::read_group);
+        if task.groups.len() > MAX_GROUPS {
+            self.report(&task.id, UiText::plain("board.too-many-groups").with("most", MAX_GROUPS));
         }
 
         let avoid: Option<SpannedText> = fields.optional("avoid");
         let allowed_verbs: Vec<SpannedText> = fields.optional("allow");
-        TaskExtras {
-            picture: self.read_picture(fields),
-            groups,
-            shards: fields
-                .table("shards")
-                .and_then(|table| self.read_table(table, LessonReader::read_shards)),
-            proof: self.read_text(fields.optional("proof")),
-            start: self.read_commands(fields.optional("start")),
-            is_guess: fields.optional("guess"),
-            mission: None,
-            avoid: avoid.and_then(|source| self.read_expression(source)).map(Arc::new),
-            allow: self.read_verbs(&allowed_verbs),
-        }
+        task.picture = self.read_picture(fields);
+        task.shards =
+            fields.table("shards").and_then(|table| self.read_table(table, LessonReader::read_shards));
+        task.proof = self.read_text(fields.optional("proof"));
+        task.start = self.read_commands(fields.optional("start"));
+        task.is_guess = fields.optional("guess");
+        task.avoid = avoid.and_then(|source| self.read_expression(source)).map(Arc::new);
+        task.allow = self.read_verbs(&allowed_verbs);
     }
 
     pub(super) fn read_nodes(&mut self, listed: Vec<SpannedText>) -> NodeSet {

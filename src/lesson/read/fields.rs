@@ -34,7 +34,7 @@ pub(super) struct Fields<'a> {
     remaining: DeTable<'a>,
     /// The names that were asked for, from which a misspelled field gets its hint.
     known_names: Vec<&'static str>,
-    faults: Vec<LessonProblem>,
+    problems: Vec<LessonProblem>,
 }
 
 /// The errors in the fields of one table.
@@ -64,7 +64,7 @@ impl<'a> Fields<'a> {
     }
 
     fn new(file: &'a LessonFile, offset: usize, remaining: DeTable<'a>) -> Fields<'a> {
-        Fields { file, offset, remaining, known_names: Vec::new(), faults: Vec::new() }
+        Fields { file, offset, remaining, known_names: Vec::new(), problems: Vec::new() }
     }
 
     /// Takes a field, or returns the default if it is missing or has the wrong type.
@@ -72,7 +72,7 @@ impl<'a> Fields<'a> {
         self.known_names.push(name);
         let Some(value) = self.remaining.remove(name) else { return T::default() };
         T::deserialize(ValueDeserializer::from(value)).unwrap_or_else(|error| {
-            self.faults.push(syntax_problem(self.file, &error));
+            self.problems.push(syntax_problem(self.file, &error));
             T::default()
         })
     }
@@ -86,7 +86,7 @@ impl<'a> Fields<'a> {
     fn report_if_missing(&mut self, name: &'static str) {
         if !self.remaining.contains_key(name) {
             let missing = Diagnostic::about_word("lesson.missing-field", name);
-            self.faults.push(self.file.problem_at(self.offset, missing));
+            self.problems.push(self.file.problem_at(self.offset, missing));
         }
     }
 
@@ -138,7 +138,7 @@ impl<'a> Fields<'a> {
     /// Reports a value of the wrong type, and returns the default in its place.
     fn type_error<T: Default>(&mut self, offset: usize, value: &DeValue<'_>, expected: &str) -> T {
         let detail = format!("invalid type: {}, expected {expected}", value.type_str());
-        self.faults
+        self.problems
             .push(self.file.problem_at(offset, Diagnostic::from_key("lesson.shape").with("detail", detail)));
         T::default()
     }
@@ -152,7 +152,7 @@ impl<'a> Fields<'a> {
                 .suggest_nearest(name, self.known_names.iter().copied());
             unknown.push(self.file.problem_at(key.span().start, error));
         }
-        FieldProblems { malformed: self.faults, unknown }
+        FieldProblems { malformed: self.problems, unknown }
     }
 }
 

@@ -3,7 +3,7 @@
 use super::LessonReader;
 use super::fields::Fields;
 use crate::expr::CompiledExpr;
-use crate::lesson::file::{Miss, Mission, MissionGoal};
+use crate::lesson::format::{Miss, Mission, MissionGoal};
 use crate::lesson::format::{SpannedExpr, Task, Translated};
 use crate::model::UiText;
 use std::sync::Arc;
@@ -74,7 +74,7 @@ impl LessonReader {
 
     fn read_goal_condition(&mut self, source: Spanned<String>, is_chained: bool) -> Option<SpannedExpr> {
         let condition = self.read_expression_with(source, CompiledExpr::with_past)?;
-        if condition.compiled().reads_past() && !is_chained {
+        if condition.compiled.reads_past() && !is_chained {
             self.report(&condition.source, UiText::plain("mission.unchained"));
         }
         Some(condition)

@@ -13,7 +13,7 @@ const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"
 /// Adapts the parser's error about a line to a lesson.
 pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: Grammar) -> Diagnostic {
     if leaves_out_nodes(&line.to_lowercase(), grammar) {
-        error.message.key = "lesson.name-nodes".into();
+        error.message = error.message.reworded("lesson.name-nodes");
         error.message.arguments.retain(|(name, _)| *name == "syntax");
         error = Diagnostic { suggestion: None, ..error }.with("word", line.trim().to_string());
     }

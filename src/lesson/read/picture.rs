@@ -7,7 +7,7 @@ use crate::diagram::board::focus::Part;
 use crate::diagram::board::labels::Label;
 use crate::diagram::board::story::VALUE_MARK;
 use crate::expr::CompiledExpr;
-use crate::lesson::file::PictureSpec;
+use crate::lesson::format::PictureSpec;
 use crate::model::text::distinct;
 use crate::model::{NodeId, UiText};
 use std::sync::Arc;

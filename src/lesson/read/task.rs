@@ -6,9 +6,7 @@
 use super::fields::{Fields, SpannedText};
 use super::{LessonReader, Limit};
 use crate::expr::CompiledExpr;
-use crate::lesson::format::{
-    Beat, Choice, Goal, Measure, Prose, SpannedExpr, StartPoint, Task, TaskKind, Translated,
-};
+use crate::lesson::format::{Beat, Choice, Goal, Measure, SpannedExpr, StartPoint, Task, TaskKind};
 use crate::lesson::playthrough::MAX_MEASURED;
 use crate::measure::Plan;
 use crate::model::UiText;
@@ -46,43 +44,40 @@ impl LessonReader {
         let expect: Vec<SpannedText> = fields.optional("expect");
         let conditions: Vec<String> = expect.iter().map(|condition| condition.get_ref().clone()).collect();
         let show: Option<Vec<SpannedText>> = fields.optional("show");
-        let shows_timers: bool = fields.optional("timeouts");
-        if shows_timers {
-            self.tasks_with_timers.push(id.get_ref().clone());
-        }
-        let mut extras = self.read_extras(&id, fields);
+        let mut task = Task {
+            shows_timeouts: fields.optional("timeouts"),
+            ..Task::new(id, kind.unwrap_or_default(), text)
+        };
+        self.read_extras(&mut task, fields);
 
         let options = self.read_tables(fields.tables("option"), LessonReader::read_option);
         let option_count = options.len();
-        let mut task = Task {
-            show: show.map(|names| self.read_show(names)),
-            twin: self.read_twin(fields),
-            article: self.read_quote(fields),
-            options: options.into_iter().flatten().collect(),
-            condition_texts: self.read_aims(fields.optional("aim"), &conditions),
-            expect: expect.into_iter().filter_map(|condition| self.read_expression(condition)).collect(),
-            ..self.read_common_fields(id, kind.unwrap_or_default(), text, fields)
-        };
+        task.show = show.map(|names| self.read_show(names));
+        task.twin = self.read_twin(fields);
+        task.article = self.read_quote(fields);
+        task.options = options.into_iter().flatten().collect();
+        task.condition_texts = self.read_aims(fields.optional("aim"), &conditions);
+        task.expect = expect.into_iter().filter_map(|condition| self.read_expression(condition)).collect();
+        self.read_common_fields(&mut task, fields);
         self.check_unique(task.options.iter().map(|choice| &choice.id));
 
         let measures = self.read_tables(fields.tables("measure"), LessonReader::read_measurement);
         task.beats.extend(measures.into_iter().flatten());
 
         if is_mission {
-            extras.mission = Some(self.read_mission(&mut task, fields));
+            task.mission = Some(self.read_mission(&mut task, fields));
         } else if !fields.tables("goal").is_empty() {
             self.report(&task.id, UiText::plain("mission.only-mission"));
         }
-        if extras.is_guess && kind.is_some_and(|kind| kind != TaskKind::Predict) {
+        if task.is_guess && kind.is_some_and(|kind| kind != TaskKind::Predict) {
             self.report(&task.id, UiText::plain("lesson.guess-predict"));
         }
-        if extras.avoid.is_some() && conditions.is_empty() {
+        if task.avoid.is_some() && conditions.is_empty() {
             self.report(&task.id, UiText::plain("lesson.avoid-act"));
         }
-        if !extras.allow.is_empty() && conditions.is_empty() {
+        if !task.allow.is_empty() && conditions.is_empty() {
             self.report(&task.id, UiText::plain("lesson.allow-act"));
         }
-        self.task_extras.push(extras);
 
         // An unknown kind has been reported, and says nothing about the fields that the task needs.
         if kind.is_some() {
@@ -114,30 +109,12 @@ impl LessonReader {
         }
     }
 
-    /// Parses the fields that both a task and the goal have. The other fields of the result are empty.
-    fn read_common_fields(
-        &mut self,
-        id: SpannedText,
-        kind: TaskKind,
-        text: Translated<Prose>,
-        fields: &mut Fields<'_>,
-    ) -> Task {
-        Task {
-            id,
-            kind,
-            show: None,
-            twin: None,
-            article: None,
-            text,
-            beats: self.read_tables(fields.tables("beat"), LessonReader::read_beat),
-            options: Vec::new(),
-            expect: Vec::new(),
-            condition_texts: Translated::default(),
-            conclusion: self.read_text(fields.optional("so")),
-            hints: self.read_text_list(fields.optional("hint")),
-            claims: self.read_claims(fields),
-            goal: None,
-        }
+    /// Parses the fields that both a task and the goal have.
+    fn read_common_fields(&mut self, task: &mut Task, fields: &mut Fields<'_>) {
+        task.beats = self.read_tables(fields.tables("beat"), LessonReader::read_beat);
+        task.conclusion = self.read_text(fields.optional("so"));
+        task.hints = self.read_text_list(fields.optional("hint"));
+        task.claims = self.read_claims(fields);
     }
 
     fn read_beat(&mut self, beat: &mut Fields<'_>) -> Beat {
@@ -185,7 +162,8 @@ impl LessonReader {
         let reach = fields.required_string("reach");
         let id = Spanned::new(reach.span(), String::from("goal"));
         let text = self.read_required_text(fields.optional("text"), &reach, &[]);
-        let mut task = self.read_common_fields(id, TaskKind::Act, text, fields);
+        let mut task = Task::new(id, TaskKind::Act, text);
+        self.read_common_fields(&mut task, fields);
         self.add_solution(&mut task, fields.optional("solution"));
 
         let avoid: Option<SpannedText> = fields.optional("avoid");
@@ -212,7 +190,7 @@ impl LessonReader {
         };
 
         // The learner sees each part of `a and b` as a condition of its own.
-        let conditions = goal.reach.compiled().condition_texts();
+        let conditions = goal.reach.compiled.condition_texts();
         task.condition_texts = self.read_aims(aims, &conditions);
         let Grammar { profile, nodes } = self.grammar;
         for condition in &conditions {

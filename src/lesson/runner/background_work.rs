@@ -16,7 +16,7 @@ impl Runner {
     /// Starts to compute the lesson's measurements, one at a time.
     pub(super) fn start_measurements(&mut self) {
         // The last state of the lesson has the measurements of all tasks.
-        let Some(last_task) = self.playthrough.played_tasks().last() else { return };
+        let Some(last_task) = self.playthrough.played_tasks.last() else { return };
         let measurements = last_task.end().facts.measurements.clone();
         if measurements.is_empty() {
             return;

@@ -67,13 +67,13 @@ impl Runner {
     /// Narrows the parts of a task to its current page.
     fn page_parts(&self, mut parts: ShownParts, path: &TaskPath<'_>) -> ShownParts {
         let (span, own_messages) = self.subject_in(path);
-        parts.focus.own_messages = self.lesson.is_focused().then_some(own_messages);
+        parts.focus.own_messages = self.lesson.is_focused.then_some(own_messages);
         ShownParts { hides_verdicts: self.precedes_answer(), span, ..parts }
     }
 
     /// Whether the page draws the nodes, or a chart or shards in their place.
     pub(crate) fn has_cluster(&self) -> bool {
-        if self.is_past_tasks() && self.lesson.is_focused() {
+        if self.is_past_tasks() && self.lesson.is_focused {
             return false;
         }
         let is_needed = self.task().kind == TaskKind::Act || self.facts().shown_measurement.is_some();
@@ -95,7 +95,7 @@ impl Runner {
 
     /// The tutorial excerpt on the page.
     pub(crate) fn excerpt(&self) -> Option<&'static Excerpt> {
-        let is_over = self.is_past_tasks() && self.lesson.is_focused();
+        let is_over = self.is_past_tasks() && self.lesson.is_focused;
         self.lesson
             .quote(self.task_index)
             .filter(|_| !is_over && !self.is_about_timeline())
@@ -111,8 +111,7 @@ impl Runner {
 
     /// The parts that the pages of a task can show.
     fn task_parts(&self, task: usize) -> ShownParts {
-        let extras = self.lesson.extras(task);
-        let shards = extras.and_then(|extras| extras.shards.as_ref());
+        let shards = self.lesson.tasks[task].shards.as_ref();
 
         let mut focus = Focus::default();
         for spec in self.lesson.picture_specs(task) {
@@ -122,12 +121,12 @@ impl Runner {
         }
 
         ShownParts {
-            groups: extras.map_or(Vec::new(), |extras| extras.groups.clone()),
+            groups: self.lesson.tasks[task].groups.clone(),
             shards: shards
                 .map(|shards| if self.page == Page::Text { shards.before() } else { shards.clone() }),
-            story: self.lesson.story().cloned(),
-            timeouts: self.lesson.shows_timeouts(task),
-            is_like_lab: self.lesson.is_focused(),
+            story: self.lesson.story.clone(),
+            timeouts: self.lesson.tasks[task].shows_timeouts,
+            is_like_lab: self.lesson.is_focused,
             focus,
             labels: self.labels(task).filter(|label| !label.is_for_twin).collect(),
             ..ShownParts::new(self.lesson.show(task).clone())
@@ -152,8 +151,7 @@ impl Runner {
             TaskKind::Act => false,
             TaskKind::Read => {
                 // The introduction to a single beat is treated like the beat itself.
-                let introduces_single_beat =
-                    self.page == Page::Text && self.played().after_beats().len() == 1;
+                let introduces_single_beat = self.page == Page::Text && self.played().after_beats.len() == 1;
                 let checkpoint = if introduces_single_beat { self.played().end() } else { self.checkpoint() };
                 self.is_asked_about_next(checkpoint.moment)
             }
@@ -163,7 +161,7 @@ impl Runner {
     /// Whether a question follows the current task before the run leaves this moment.
     fn is_asked_about_next(&self, moment: MomentId) -> bool {
         let later_tasks =
-            self.lesson.tasks.iter().zip(self.playthrough.played_tasks()).skip(self.task_index + 1);
+            self.lesson.tasks.iter().zip(&self.playthrough.played_tasks).skip(self.task_index + 1);
         let mut in_same_state = later_tasks.take_while(|(_, played)| played.begin.moment == moment);
         in_same_state.any(|(task, _)| task.kind == TaskKind::Predict)
     }
@@ -250,7 +248,7 @@ impl Runner {
     pub(crate) fn reserve(&self) -> Reserve {
         *self.reserve.get_or_init(|| {
             let mut reserve = Reserve::NONE;
-            for (index, played) in self.playthrough.played_tasks().iter().enumerate() {
+            for (index, played) in self.playthrough.played_tasks.iter().enumerate() {
                 let parts = self.task_parts(index);
                 // A task usually begins with the picture that the one before it ended with.
                 let repeats_picture = index > 0 && self.lesson.tasks[index].show.is_none();
@@ -293,7 +291,7 @@ impl Runner {
         let mut main_overviews = Vec::new();
         let mut twin_overviews = Vec::new();
         let mut twin_has_table = None;
-        for checkpoint in self.playthrough.played_tasks()[task].checkpoints() {
+        for checkpoint in self.playthrough.played_tasks[task].checkpoints() {
             main_overviews.push(parts.at(history, checkpoint.moment, &checkpoint.facts));
             if let Some(twin) = &checkpoint.facts.twin {
                 let twin_parts = self.twin_parts(task, &checkpoint.facts, twin);

@@ -19,7 +19,7 @@ impl Runner {
         let exercise = (0..self.task_index).rfind(shows_nodes)?;
         let turn = self.progress[exercise].turn.as_ref()?;
 
-        let solution = self.playthrough.played_tasks()[exercise].end();
+        let solution = self.playthrough.played_tasks[exercise].end();
         let continues = self.playthrough.run.history().is_ancestor(solution.moment, self.checkpoint().moment);
         if !continues || !self.concludes_with_own_run(exercise) {
             return None;

@@ -120,5 +120,5 @@ impl Runner {
 
 /// The claims that a task's conclusion makes.
 fn conclusion_claims(task: &Task) -> impl Iterator<Item = &SpannedExpr> {
-    task.claims.iter().filter(|(id, _)| task.conclusion().cites_claim(id.get_ref())).map(|(_, claim)| claim)
+    task.claims.iter().filter(|(id, _)| task.conclusion.cites_claim(id.get_ref())).map(|(_, claim)| claim)
 }

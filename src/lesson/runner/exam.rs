@@ -25,7 +25,7 @@ impl Runner {
     }
 
     pub(crate) fn offers_exam(&self) -> bool {
-        self.page == Page::End && self.exam_place == ExamPlace::Offered && self.lesson.exam().is_some()
+        self.page == Page::End && self.exam_place == ExamPlace::Offered && self.lesson.exam.is_some()
     }
 
     /// Turns to the exam question, if the page offers it.
@@ -38,6 +38,6 @@ impl Runner {
 
     /// The lesson's exam question, unless it is left out.
     pub(super) fn asked_exam(&self) -> Option<&Exam> {
-        self.lesson.exam().filter(|_| self.exam_place != ExamPlace::Offered)
+        self.lesson.exam.as_ref().filter(|_| self.exam_place != ExamPlace::Offered)
     }
 }

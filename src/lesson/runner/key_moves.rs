@@ -69,7 +69,7 @@ impl Runner {
         if let Event::Deliver(id) | Event::Drop(id) = event {
             let facts = self.facts();
             let message =
-                facts.messages.iter().map(|flight| flight.message()).find(|message| message.id() == *id);
+                facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == *id);
             return message
                 .is_some_and(|message| shown.contains(message.from()) && shown.contains(message.to()));
         }

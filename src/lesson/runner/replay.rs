@@ -26,7 +26,7 @@ impl Runner {
         let Some(mission) = self.lesson.replayed_mission(self.task_index) else { return };
         let Some(moves) = self.moves_until_bug(mission) else { return };
 
-        let start = self.playthrough.played_tasks()[mission].begin.moment;
+        let start = self.playthrough.played_tasks[mission].begin.moment;
         let Ok(played) = replay_without_bugs(&mut self.playthrough.run, start, &moves) else { return };
 
         let last_step = StepDescriber::new(self.playthrough.run.history()).read(played.end().moment);
@@ -61,7 +61,7 @@ impl Runner {
 
         // The step may do more than apply the rule, such as depose a leader.
         let mission = self.lesson.replayed_mission(self.task_index)?;
-        let with_bugs = &self.playthrough.played_tasks()[mission].begin.facts;
+        let with_bugs = &self.playthrough.played_tasks[mission].begin.facts;
         let was_broken = |rule: &Rule| rule.injected_bug(with_bugs).is_some();
         let by_rule = last_step.actions.iter().find(|action| action.rule.is_some_and(was_broken));
 

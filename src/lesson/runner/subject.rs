@@ -44,7 +44,7 @@ impl Runner {
     pub(super) fn main_path(&self) -> TaskPath<'_> {
         let playthrough = &self.playthrough;
         let before_start = match self.task_index.checked_sub(1) {
-            Some(previous) => playthrough.played_tasks()[previous].end().moment,
+            Some(previous) => playthrough.played_tasks[previous].end().moment,
             None => playthrough.begin.as_ref().map_or(0, |begin| begin.moment),
         };
         let moments = self.played().checkpoints().map(|checkpoint| checkpoint.moment).collect();
@@ -60,8 +60,8 @@ impl Runner {
     pub(super) fn beats_done(&self) -> usize {
         match self.page {
             Page::Text | Page::Exercise => 0,
-            Page::Animation(beat) => (beat + 1).min(self.played().after_beats().len()),
-            Page::Answer | Page::Exam | Page::End => self.played().after_beats().len(),
+            Page::Animation(beat) => (beat + 1).min(self.played().after_beats.len()),
+            Page::Answer | Page::Exam | Page::End => self.played().after_beats.len(),
         }
     }
 
@@ -72,7 +72,7 @@ impl Runner {
         let begin = path.moments[0];
         let earlier_rows = self.lesson.picture_specs(self.task_index).find_map(|spec| spec.earlier_rows);
 
-        let shows_start = earlier_rows.is_none() && !self.lesson.task_start(self.task_index).is_empty();
+        let shows_start = earlier_rows.is_none() && !self.lesson.tasks[self.task_index].start.is_empty();
         let mut origin = if shows_start { last_episode(history, path.before_start, begin) } else { begin };
         let mut before_beats = begin;
         let mut before_last_beat = begin;

@@ -21,7 +21,7 @@ impl Clients {
     pub(crate) fn last_step(&self) -> u64 {
         let mut last_step = 0;
         self.for_each_request(|_, request| {
-            last_step = last_step.max(request.made_at().step);
+            last_step = last_step.max(request.made_at.step);
             if let Some(reply) = request.reply() {
                 last_step = last_step.max(reply.received_at.step);
             }
@@ -43,7 +43,7 @@ impl Clients {
     pub(crate) fn renumbered_in_order(&self) -> Clients {
         let mut sorted = Vec::new();
         self.for_each_request(|_, request| sorted.push(Arc::clone(request)));
-        sorted.sort_by_key(|request| request.made_at().step);
+        sorted.sort_by_key(|request| request.made_at.step);
 
         let mut clients =
             Clients { requests: Default::default(), next_number: sorted.len() as u64, ..self.clone() };
@@ -67,7 +67,7 @@ impl Clients {
 /// Hashes a request and its status, without the virtual times.
 fn hash_request(request: &Request, hasher: &mut RenamingHasher) {
     // What the client asked for.
-    (request.node, &request.command, request.made_at().step, request.read_mode).hash(hasher);
+    (request.node, &request.command, request.made_at.step, request.read_mode).hash(hasher);
 
     // What has become of the request.
     let earlier_tickets: Vec<_> = request.earlier_tickets().collect();

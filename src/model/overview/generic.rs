@@ -6,7 +6,8 @@
 
 use super::{
     AwaitedReply, ChangeSummary, Grid, GridColumn, NodeRow, NodeTable, Overview, OverviewInput,
-    QuorumProgress, ReplyBoxGroup, ReplyBoxes, ReplyBoxesState, StateCell, StateColumn, Tile, TrackedRound,
+    QuorumProgress, ReplyBoxGroup, ReplyBoxes, ReplyBoxesState, StateCell, StateColumn, SummaryFact, Tile,
+    TrackedRound,
 };
 use crate::model::{ClientReply, Datum, Facts, Log, NodeFacts, NodeId, UiText, VoteStatus};
 
@@ -21,7 +22,7 @@ impl Overview {
 
         let mut summary = Vec::new();
         if let Some(leader) = facts.newest_leader() {
-            summary.push(UiText::plain("status.leader").with("node", leader.id));
+            summary.push(SummaryFact::main(UiText::plain("status.leader").with("node", leader.id)));
         }
 
         let running_nodes = facts.nodes.iter().filter(|node| node.up);
@@ -170,8 +171,8 @@ pub(crate) fn generic_changes(before: &NodeFacts, after: &NodeFacts) -> Vec<Chan
     }
 
     for field in after.profile.why_fields() {
-        let is_role = after.profile.role_field() == Some(field);
-        if !is_role && field.is_on_disk() && (field.differs)(before.any_state(), after.any_state()) {
+        let is_role = after.profile.role_field == Some(field);
+        if !is_role && field.is_on_disk() && (field.differs)(&*before.state, &*after.state) {
             headlines.push(
                 ChangeSummary::new("history.field", after.id).with("field", Datum::Keyword(field.why_name)),
             );

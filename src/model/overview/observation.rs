@@ -8,7 +8,6 @@ use crate::model::{NodeSet, Rule, UiText};
 
 /// A statement about an entry, a ballot or a request that needs the state of several nodes.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Observation {
     /// The statement.
     pub text: UiText,

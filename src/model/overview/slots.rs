@@ -5,7 +5,6 @@ use crate::model::{NodeId, NodeSet};
 
 /// The replies that end one phase of a round.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ReplyBoxes {
     /// The index of that phase.
     pub phase: usize,
@@ -18,7 +17,6 @@ pub struct ReplyBoxes {
 
 /// The slots of one quorum.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ReplyBoxGroup {
     /// The voters in the order of their replies, at most one for each slot.
     pub voters_in_reply_order: Vec<NodeId>,
@@ -28,7 +26,6 @@ pub struct ReplyBoxGroup {
 
 /// What the empty slots mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ReplyBoxesState {
     /// The owner waits until they are filled.
     Waiting,

@@ -49,7 +49,6 @@ pub(crate) enum AwaitedReply {
 
 /// The nodes that a round is waiting for, with a description of the round's messages.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct AwaitedNodes {
     pub(crate) nodes: NodeSet,
     pub(crate) messages: RoundMessages,
@@ -162,13 +161,13 @@ impl Tally {
 
     /// The missing voters whose agreement is in flight, even if it is delayed or its link is cut.
     pub fn voters_in_flight(&self, facts: &Facts) -> NodeSet {
-        self.granters(facts.messages.iter().map(|flight| flight.message()))
+        self.granters(facts.messages.iter().map(|flight| &*flight.message))
     }
 
     /// Whether enough voters are left if no request is sent again: those that are counted or known to have `agreed`, and
     /// those with a request or an agreement in flight.
     pub fn can_finish_without_resending(&self, agreed: NodeSet, facts: &Facts) -> bool {
-        let in_flight = facts.messages.iter().map(|flight| flight.message());
+        let in_flight = facts.messages.iter().map(|flight| &*flight.message);
         let requests = in_flight.filter(|message| self.messages.is_request(*message, message.to()));
         let asked: NodeSet = requests.map(|request| request.to()).collect();
         self.voters.is_quorum(self.counted.union(agreed).union(asked).union(self.voters_in_flight(facts)))
@@ -177,7 +176,7 @@ impl Tally {
     /// The missing voters whose agreement is in flight and can arrive.
     fn coming(&self, facts: &Facts) -> NodeSet {
         let arriving = facts.messages.iter().filter(|flight| facts.can_arrive(flight));
-        self.granters(arriving.map(|flight| flight.message()))
+        self.granters(arriving.map(|flight| &*flight.message))
     }
 
     fn granters<'a>(&self, messages: impl Iterator<Item = &'a dyn AnyEnvelope>) -> NodeSet {
@@ -245,6 +244,6 @@ impl Tally {
             AwaitedReply::YesVotes => "round.has-yes-votes",
         };
         let numbers = self.counted_progress(key).text().arguments;
-        UiText { key: key.into(), arguments: numbers }.with("node", self.messages.owner)
+        UiText::new(key, numbers).with("node", self.messages.owner)
     }
 }

@@ -43,7 +43,6 @@ const SAME_TRAP_COST: usize = 2;
 
 /// A case that was asked in a round, and its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct AskedCase {
     /// The name of its rule.
     pub rule: &'static str,

@@ -10,8 +10,8 @@ use super::Active;
 use super::fields::STORE;
 use super::message::COMMAND;
 use crate::model::overview::{
-    MessagePattern, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress, StateColumn, Tile,
-    TrackedRound, log_grid, store_cell,
+    MessagePattern, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress, StateColumn, SummaryFact,
+    Tile, TrackedRound, log_grid, store_cell,
 };
 use crate::model::{Command, Datum, Facts, Log, NodeFacts, NodeSet, Request, UiText};
 
@@ -29,7 +29,11 @@ pub(super) fn overview(source: &OverviewInput<'_>) -> Overview {
     // Only a read has a mode.
     let writes: Vec<&Request> = requests.filter(|request| request.read_mode.is_none()).collect();
 
-    Overview { summary: vec![summary(facts)], rounds: rounds(&writes, source), table: table(source, &writes) }
+    Overview {
+        summary: vec![SummaryFact::main(summary(facts))],
+        rounds: rounds(&writes, source),
+        table: table(source, &writes),
+    }
 }
 
 /// Says whether all nodes have the same store.
@@ -99,7 +103,7 @@ fn round(write: &Request, writes: &[&Request], facts: &Facts) -> TrackedRound {
 
 /// Whether a node lacks a command other than this one, which is not on its way.
 fn has_other_gap(node: &NodeFacts, command: &Command, writes: &[&Request], facts: &Facts) -> bool {
-    let coming = facts.messages.iter().filter(|flight| flight.message().to() == node.id);
+    let coming = facts.messages.iter().filter(|flight| flight.message.to() == node.id);
     let others_coming = coming.filter(|flight| flight.field("text") != Some(command.into())).count();
     let others_executed = executed(node).last_index() as usize - times_executed(node, command);
     others_executed + others_coming + 1 < writes.len()

@@ -11,11 +11,6 @@ crate::protocol::rules! {
     // The user sees this text followed by the `cite` of a rule.
     citation_prefix: "naive ";
 
-    // Each section of the rule card, with its rows.
-    card {
-        "copies": "send-to-all", "execute", "read", "disk";
-    }
-
     // A restart, and the handling of clients.
     RESTART = "restart", cite "active replication", row "disk";
     SEND_TO_ALL = "send-to-all", cite "active replication", row "send-to-all";

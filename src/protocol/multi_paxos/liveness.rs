@@ -8,8 +8,8 @@
 use super::guarantees::{self, is_chosen, records_by_slot};
 use super::{MultiPaxos, Proposer, SlotValue, message};
 use crate::model::{
-    Command, Datum, Facts, LivenessSpec, NodeFacts, NodeSet, Request, SafetyHistory, SuggestedSearch, UiText,
-    VoteCollection,
+    Command, Counted, Datum, Facts, LivenessSpec, NodeFacts, NodeSet, Request, SafetyHistory,
+    SuggestedSearch, VoteCollection,
 };
 use crate::protocol::paxos;
 use crate::protocol::paxos::explain::grants::BallotRequest;
@@ -48,7 +48,7 @@ fn is_command_chosen(history: &SafetyHistory, command: &Command) -> bool {
 
 /// The search to suggest: can one more value be chosen?
 fn queries(facts: &Facts) -> Vec<SuggestedSearch> {
-    let chosen = guarantees::list_values(facts.safety(), |ballots| &ballots.chosen).length();
+    let chosen = guarantees::list_values(&facts.safety, |ballots| &ballots.chosen).length();
     let about = if chosen == 0 { "complete.ask-chosen" } else { "complete.ask-chosen-again" };
     vec![SuggestedSearch::new(format!("chosen|length > {chosen}"), about)]
 }
@@ -62,12 +62,12 @@ fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
 
     // A chosen value needs no more votes, even if its client is still waiting for the reply.
     let mut requests = facts.clients.newest_first().map(|(_, request)| request);
-    if requests.any(|request| is_request_chosen(request, facts.safety()) && request.reply().is_none()) {
+    if requests.any(|request| is_request_chosen(request, &facts.safety) && request.reply().is_none()) {
         return Vec::new();
     }
 
     let mut possible_acceptors = Vec::new();
-    records_by_slot(facts.safety()).for_each(|slot, ballots| {
+    records_by_slot(&facts.safety).for_each(|slot, ballots| {
         if ballots.chosen.is_empty() {
             possible_acceptors.extend(ballots.possible_acceptors_by_proposal(Some(slot), facts));
         }
@@ -93,7 +93,7 @@ fn promise_collection(node: &NodeFacts, proposer: &Proposer, facts: &Facts) -> V
         slot: None,
         granted_by: proposer.promises,
     };
-    let question = UiText::plain("meter.promises").with("what", proposer.ballot);
+    let question = (Counted::Promises, Datum::from(proposer.ballot));
     prepare.vote_collection(node, question, promised, facts)
 }
 
@@ -111,6 +111,6 @@ fn acceptance_collection(node: &NodeFacts, leader: &Proposer, facts: &Facts) -> 
         granted_by: acceptors,
     };
     let proposal = format!("{slot}, {ballot}:{}", Datum::from(value.clone()));
-    let question = UiText::plain("meter.accepted").with("what", proposal);
+    let question = (Counted::Acceptances, Datum::from(proposal));
     Some(propose.vote_collection(node, question, promised, facts))
 }

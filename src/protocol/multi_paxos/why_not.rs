@@ -89,7 +89,7 @@ fn has_text(value: &SlotValue, command: &Command) -> bool {
 
 /// Whether a value is a request for this command that is not chosen in any slot.
 fn is_open_request(value: &SlotValue, command: &Command, facts: &Facts) -> bool {
-    has_text(value, command) && !is_chosen(facts.safety(), |chosen| chosen == value)
+    has_text(value, command) && !is_chosen(&facts.safety, |chosen| chosen == value)
 }
 
 fn about_command(key: &'static str, command: &Command) -> UiText {
@@ -105,7 +105,7 @@ fn unchosen_commands(facts: &Facts) -> Vec<Vec<Datum>> {
     let mut open = Vec::new();
     for (_, value) in waiting_requests(facts) {
         let command = Datum::from(value.clone());
-        if !is_chosen(facts.safety(), |chosen| Datum::from(chosen.clone()) == command) {
+        if !is_chosen(&facts.safety, |chosen| Datum::from(chosen.clone()) == command) {
             open.push(vec![command]);
         }
     }
@@ -116,7 +116,7 @@ fn unchosen_commands(facts: &Facts) -> Vec<Vec<Datum>> {
 fn why_not_choose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Text(command)] = arguments else { return Vec::new() };
     let open_request = waiting_requests(facts).find(|(_, value)| is_open_request(value, command, facts));
-    if open_request.is_none() && is_chosen(facts.safety(), |value| has_text(value, command)) {
+    if open_request.is_none() && is_chosen(&facts.safety, |value| has_text(value, command)) {
         return already_chosen(command, facts);
     }
 
@@ -190,7 +190,7 @@ fn already_chosen(command: &Command, facts: &Facts) -> Vec<Obstacle> {
     let mut obstacles = vec![Obstacle::TextAtEvent(about_command("why-not.did-choose", command), since)];
 
     if let Some((node, value)) = waiting_requests(facts).find(|(_, value)| has_text(value, command))
-        && let Some(slot) = chosen_slot(facts.safety(), |chosen| chosen == value)
+        && let Some(slot) = chosen_slot(&facts.safety, |chosen| chosen == value)
     {
         // If the node is waiting for this very slot, that answer says itself when the command was chosen.
         if facts.nodes[node.index()].state_as::<MultiPaxos>().last_applied + 1 == slot {
@@ -203,7 +203,7 @@ fn already_chosen(command: &Command, facts: &Facts) -> Vec<Obstacle> {
 
 /// Why a proposal is not chosen in its slot: another value is, or too few have accepted it.
 fn why_not_chosen_in_slot(slot: u64, ballot: Ballot, value: &SlotValue, facts: &Facts) -> Vec<Obstacle> {
-    let ballots = records_by_slot(facts.safety()).get(slot).cloned().unwrap_or_default();
+    let ballots = records_by_slot(&facts.safety).get(slot).cloned().unwrap_or_default();
     if let Some(rival) = ballots.chosen.first() {
         let sentence = about_slot("why-not.slot-taken", ballot.proposer, slot);
         return vec![Obstacle::Text(sentence.with("value", value.clone()).with("other", rival.clone()))];
@@ -216,7 +216,7 @@ fn why_not_chosen_in_slot(slot: u64, ballot: Ballot, value: &SlotValue, facts: &
 /// What became of the slot of a proposal that no leader pursues.
 fn fate_of_slot(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacle> {
     let Some(Datum::Number(slot)) = proposal.field("slot") else { return Vec::new() };
-    let rival = records_by_slot(facts.safety()).get(slot).and_then(|ballots| ballots.chosen.first());
+    let rival = records_by_slot(&facts.safety).get(slot).and_then(|ballots| ballots.chosen.first());
 
     let key = if rival.is_some() { "why-not.slot-lost" } else { "why-not.slot-abandoned" };
     let sentence = UiText::plain(key).with("value", proposal.field("value")).with("slot", slot);
@@ -227,7 +227,7 @@ fn fate_of_slot(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacle> {
 fn missing_acceptances(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacle> {
     let Some(Datum::Number(slot)) = proposal.field("slot") else { return Vec::new() };
     let Some(Datum::Ballot(ballot)) = proposal.field("ballot") else { return Vec::new() };
-    let ballots = records_by_slot(facts.safety()).get(slot).cloned().unwrap_or_default();
+    let ballots = records_by_slot(&facts.safety).get(slot).cloned().unwrap_or_default();
 
     // A message shows only the text of its value. The history has the whole value once an acceptor has accepted it, and
     // until then there are no acceptances to look up, so the text is enough.
@@ -265,7 +265,7 @@ fn trial_of_slot(
 ) -> Option<Obstacle> {
     let this_or_later = slot..=u64::MAX;
     let descending = false;
-    let is_in_use = records_by_slot(facts.safety()).first_in(&this_or_later, descending).is_some();
+    let is_in_use = records_by_slot(&facts.safety).first_in(&this_or_later, descending).is_some();
     if !is_in_use && waiting_requests(facts).next().is_none() {
         return None;
     }
@@ -325,7 +325,7 @@ fn why_slot_is_unknown(node: NodeId, slot: u64, facts: &Facts) -> Vec<Obstacle> 
         ];
     }
 
-    let Some(value) = chosen_value(facts.safety(), slot) else {
+    let Some(value) = chosen_value(&facts.safety, slot) else {
         let proposals: MessagePredicate = Box::new(move |message| is_about_slot(message, &PROPOSE, slot));
         return vec![
             Obstacle::Text(about_slot("why-not.slot-open", node, slot)),

@@ -13,13 +13,6 @@ crate::protocol::rules! {
     // The user sees this text followed by the `cite` of a rule.
     citation_prefix: "naive ";
 
-    // Each section of the rule card, with its rows.
-    card {
-        "requests": "execute", "tell";
-        "backups": "take-state", "disk";
-        "views": "heartbeat", "take-over";
-    }
-
     // Restarts and client requests.
     RESTART = "restart", cite "primary-backup", row "disk";
     EXECUTE = "execute", cite "primary-backup", row "execute";
@@ -36,9 +29,9 @@ crate::protocol::rules! {
     // The primary counts confirmations, and tells the client or waits.
     BACKUP_HAS = "backup-has", cite "primary-backup", row "tell";
     OLD_REPLY = "old-reply", cite "primary-backup", row "tell";
-    TELL = "tell", cite "primary-backup", first in row "tell";
+    TELL = "tell", cite "primary-backup", row "tell";
     WAIT = "wait", cite "primary-backup", row "tell";
 
     // A backup starts a new view.
-    TAKE_OVER = "take-over", cite "primary-backup", first in row "take-over";
+    TAKE_OVER = "take-over", cite "primary-backup", row "take-over";
 }

@@ -36,7 +36,9 @@ pub(super) fn step(node: &mut Paxos, input: Input<Paxos>, out: &mut Out) {
             Message::Promise(ballot, accepted) => node.buggy_promise(from, ballot, accepted, out),
             Message::Propose(ballot, value) => node.buggy_propose(from, (ballot, value), out),
             Message::Accepted(ballot, value) => node.buggy_accepted(from, (ballot, value), out),
-            Message::Decide(..) | Message::Refuse(..) => node.dispatch(Input::Receive { from, message }, out),
+            Message::Decide(..) | Message::Refuse { .. } => {
+                node.dispatch(Input::Receive { from, message }, out)
+            }
         },
     }
 }

@@ -198,7 +198,7 @@ fn parse_message(fields: &AnswerFields<'_>) -> Result<(NodeId, Message), Diagnos
         Some("accepted") => Message::Accepted(ballot, required_value(fields)?),
         Some("decide") => Message::Decide(ballot, required_value(fields)?),
         // Only the type `nack` is left.
-        _ => Message::Refuse(ballot, required_ballot(fields, "promised")?),
+        _ => Message::Refuse { ballot, promised: required_ballot(fields, "promised")? },
     };
     Ok((fields.node("to")?, message))
 }

@@ -96,12 +96,12 @@ impl Raft {
         let rule = if self.disk.voted_for.is_some() { &rules::VOTE_AGAIN } else { &rules::GRANT_VOTE };
         self.explain_vote(rule, request, out);
         self.vote_for(from, out);
-        out.send(from, Message::VoteReply(self.term(), true));
+        out.send(from, Message::VoteReply { term: self.term(), vote_granted: true });
     }
 
     fn deny_vote(&self, candidate: NodeId, request: &RequestVote, rule: &'static Rule, out: &mut Out) {
         self.explain_vote(rule, request, out);
-        out.send(candidate, Message::VoteReply(self.term(), false));
+        out.send(candidate, Message::VoteReply { term: self.term(), vote_granted: false });
     }
 
     /// Whether its log is more up-to-date than a candidate's: its last term is later, or the same and its log is longer

@@ -158,12 +158,7 @@ impl Raft {
 
     /// Replies to AppendEntries or InstallSnapshot with the index up to which the logs match; `None` rejects it.
     pub(crate) fn send_append_reply(&self, to: NodeId, matches: Option<u64>, round: u64, out: &mut Out) {
-        let reply = AppendEntriesReply {
-            term: self.term(),
-            success: matches.is_some(),
-            match_index: matches.unwrap_or(0),
-            round,
-        };
+        let reply = AppendEntriesReply::new(self.term(), matches.is_some(), matches.unwrap_or(0), round);
         out.send(to, Message::AppendReply(reply));
     }
 
@@ -194,7 +189,7 @@ impl Raft {
             self.explain_reply_for_old_role(&rules::NOT_LEADING, out);
             return true;
         }
-        if reply.answers_stale_request() {
+        if reply.answers_stale_request {
             out.because(&rules::STALE_REFUSAL).reading_new(&ROLE).with_new_value("term", self.term(), &TERM);
             return true;
         }

@@ -49,7 +49,7 @@ fn intercept_message(server: &mut TwoPhaseCommit, from: NodeId, message: &Messag
         server.persist(out);
     }
 
-    match message.body() {
+    match message.body {
         MessageBody::Prepare => always_vote_yes(server, message.transaction, message.balance_change, out),
         MessageBody::Yes => count_yes(server, from, message.transaction, out),
         MessageBody::No

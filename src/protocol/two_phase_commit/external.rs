@@ -320,7 +320,7 @@ impl ExternalStep {
 
         // With presumed commit, a coordinator keeps no record, so only its messages show the outcome.
         let mut messages = self.sent.iter().map(|(_, message)| message);
-        messages.any(|message| message.transaction == number && message.body() == MessageBody::Commit)
+        messages.any(|message| message.transaction == number && message.body == MessageBody::Commit)
     }
 
     /// Returns why the step is wrong, if it is. With presumed abort, a participant may remember or forget a transaction
@@ -359,8 +359,8 @@ fn must_send(
     received: Option<&Message>,
 ) -> bool {
     let number = message.transaction;
-    let cause = received.map(|received| received.body());
-    match (message.body(), cause) {
+    let cause = received.map(|received| received.body);
+    match (message.body, cause) {
         (MessageBody::Done, _) => false,
         // A participant need not repeat its vote once it knows the outcome.
         (MessageBody::Yes, _) => matches!(expected.state_of(number), Some(TransactionState::VotedYes(_))),
@@ -405,7 +405,7 @@ impl TwoPhaseCommit {
         let is_committed = state == Some(&TransactionState::Commit);
 
         if self.is_coordinator() {
-            return match message.body() {
+            return match message.body {
                 MessageBody::Commit => is_committed,
                 MessageBody::Abort => !is_committed && !self.open.contains_key(&message.transaction),
                 MessageBody::Prepare
@@ -415,7 +415,7 @@ impl TwoPhaseCommit {
                 | MessageBody::Inquire => false,
             };
         }
-        match message.body() {
+        match message.body {
             MessageBody::Yes => is_prepared || is_committed,
             MessageBody::No => !is_prepared && !is_committed,
             MessageBody::Done => !is_prepared,

@@ -8,8 +8,8 @@ use super::message::{PREPARE, YES};
 use super::outcome::OUTCOME;
 use super::{Outcomes, TransactionState, TwoPhaseCommit, coordinator};
 use crate::model::{
-    AnyInFlight, Facts, LivenessSpec, NodeFacts, NodeSet, PossibleOutcome, SuggestedSearch, UiText,
-    VoteCollection, VoteStatus, WhyNot,
+    AnyInFlight, Counted, Datum, Facts, LivenessSpec, NodeFacts, NodeSet, PossibleOutcome, SuggestedSearch,
+    UiText, VoteCollection, VoteStatus, WhyNot,
 };
 use std::collections::BTreeSet;
 
@@ -80,7 +80,7 @@ fn nodes_in_state(state: &str, number: u64, facts: &Facts) -> NodeSet {
 fn status(number: u64, facts: &Facts) -> UiText {
     let committed = nodes_in_state("commit", number, facts);
     if committed.contains(coordinator::ID) {
-        let participants = facts.safety().record::<Outcomes>().participants(number);
+        let participants = facts.safety.record::<Outcomes>().participants(number);
         let unapplied: NodeSet = participants.iter().filter(|node| !committed.contains(*node)).collect();
         let key = if unapplied.is_empty() { "outlook.applied-everywhere" } else { "outlook.not-applied" };
         return UiText::plain(key).with("names", unapplied);
@@ -106,7 +106,7 @@ fn status(number: u64, facts: &Facts) -> UiText {
 pub fn vote_collection(node: &NodeFacts, facts: &Facts) -> Option<VoteCollection> {
     let server: &TwoPhaseCommit = node.state_as();
     let (number, open) = server.open.iter().next_back()?;
-    let question = UiText::plain("meter.transaction").with("what", *number);
+    let question = (Counted::YesVotes, Datum::from(*number));
     let collection = VoteCollection::new(node, question, facts, |participant| {
         if open.yes_votes.contains(participant.id) {
             VoteStatus::Yes

@@ -116,7 +116,7 @@ impl TransactionView<'_> {
     /// The node takes no part in the transaction, has lost its record, or has not heard of it.
     fn unrecorded(self) -> Vec<Obstacle> {
         let node = self.server.id;
-        let participants = self.facts.safety().record::<Outcomes>().participants(self.number);
+        let participants = self.facts.safety.record::<Outcomes>().participants(self.number);
         if !participants.is_empty() && !participants.contains(node) && !self.server.is_coordinator() {
             return vec![Obstacle::Text(self.sentence("why-not.no-participant").with("names", participants))];
         }

@@ -9,8 +9,9 @@ use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE, YES};
 use super::{Outcomes, TransactionState, TwoPhaseCommit, VOTE_TIMEOUT, coordinator, nodes_in_doubt, rules};
 use crate::model::overview::{
-    AwaitedReply, MessagePattern, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress, RoundKind,
-    RoundMessages, StateCell, StateColumn, Tally, Tile, TileShortForm, TrackedRound, log_grid,
+    AwaitedReply, MessagePattern, MinorFact, NodeRow, NodeTable, Overview, OverviewInput, QuorumProgress,
+    RoundKind, RoundMessages, StateCell, StateColumn, SummaryFact, Tally, Tile, TileShortForm, TrackedRound,
+    log_grid,
 };
 use crate::model::{Datum, Event, Facts, MessageKind, NodeFacts, NodeId, NodeSet, UiText, Voters, labels};
 use std::collections::BTreeSet;
@@ -28,10 +29,11 @@ pub(super) fn overview(source: &OverviewInput<'_>) -> Overview {
     let facts = source.facts;
     let is_down = facts.down().contains(coordinator::ID);
     let key = if is_down { "status.coordinator-down" } else { "status.coordinator" };
-    let mut summary = vec![UiText::plain(key).with("node", coordinator::ID)];
+    let minor = if is_down { None } else { Some(MinorFact::Coordinator) };
+    let mut summary = vec![SummaryFact { text: UiText::plain(key).with("node", coordinator::ID), minor }];
     let in_doubt = nodes_in_doubt(facts);
     if !in_doubt.is_empty() {
-        summary.push(UiText::plain("status.in-doubt").with("names", in_doubt));
+        summary.push(SummaryFact::main(UiText::plain("status.in-doubt").with("names", in_doubt)));
     }
 
     let mut rounds: Vec<TrackedRound> =
@@ -84,7 +86,7 @@ fn round(number: u64, source: &OverviewInput<'_>) -> TrackedRound {
         .with_hue(number)
         .with_message_field("transaction", number)
         .with_ticket(coordinator::ticket(number));
-    let participants = facts.safety().record::<Outcomes>().participants(number);
+    let participants = facts.safety.record::<Outcomes>().participants(number);
 
     match votes(number, facts) {
         Some(tally) => round.with_tally(VOTE_PHASE, tally, source),
@@ -106,7 +108,7 @@ fn outcome_phase(
     if commits {
         round.phases[OUTCOME_PHASE] = "tracker.commit".into();
         round = round.with_passed_phase(VOTE_PHASE, tally(number, participants, NodeSet::default(), facts));
-    } else if !facts.safety().record::<Outcomes>().is_decided(number) {
+    } else if !facts.safety.record::<Outcomes>().is_decided(number) {
         round.phases[OUTCOME_PHASE] = "tracker.abort".into();
         // A narrow tracker shows only the last phase, which must not read like a success.
         round.phases[OUTCOME_PHASE + 1] = "tracker.aborted".into();
@@ -188,7 +190,7 @@ fn disagreement(
 
     let (label, key, names) = if !commits && !committed.is_empty() {
         ("tracker.committed-anyway", "round.committed-anyway", committed)
-    } else if facts.safety().record::<Outcomes>().is_decided(number) && !others.is_empty() {
+    } else if facts.safety.record::<Outcomes>().is_decided(number) && !others.is_empty() {
         ("tracker.not-committed", "round.not-committed", others)
     } else {
         return None;
@@ -223,7 +225,7 @@ fn is_uninformed(node: NodeId, number: u64, facts: &Facts) -> bool {
 /// Whether a message of this type about a transaction is in flight to a node.
 fn is_in_flight(kind: &MessageKind, to: NodeId, number: u64, facts: &Facts) -> bool {
     facts.messages.iter().any(|flight| {
-        let message = flight.message();
+        let message = &*flight.message;
         message.kind() == kind && message.to() == to && flight.field("transaction") == Some(number.into())
     })
 }

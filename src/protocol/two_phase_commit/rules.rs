@@ -21,13 +21,6 @@ crate::protocol::rules! {
     // Each rule names its source in full.
     citation_prefix: "";
 
-    // Each section of the rule card, with its rows.
-    card {
-        "first": "begin", "yes", "no";
-        "second": "commit", "abort";
-        "doubt": "in-doubt", "outcome", "disk";
-    }
-
     // A node restarts with its disk.
     RESTART = "restart", cite "Gray 1978", row "disk", broken by {
         FORGET_YES = "forget-yes" => breaks "atomicity" in 7 events within ["crashes": "1"];
@@ -47,7 +40,7 @@ crate::protocol::rules! {
 
     // Phase 2: the coordinator decides, and a participant applies or discards its change.
     YES_MISSING = "yes-missing", cite "Gray 1978", row "commit";
-    COMMIT = "commit", cite "Gray 1978", first in row "commit", broken by {
+    COMMIT = "commit", cite "Gray 1978", row "commit", broken by {
         COMMIT_EARLY = "commit-early" => breaks "atomicity" in 4 events;
         TELL_BEFORE_WRITE = "tell-before-write" => breaks "atomicity" in 10 events
                    within ["drops": "any", "crashes": "1"];

@@ -10,7 +10,6 @@ pub type Accepted<V> = Option<(Ballot, V)>;
 
 /// What can become of a value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ValueStatus {
     /// A majority has accepted it with the same ballot.
     Chosen,
@@ -67,7 +66,6 @@ pub fn verdict<V: Eq>(acceptors: &[Accepted<V>], value: &V) -> ValueStatus {
 
 /// Why no run of Paxos produces a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum AcceptorContradiction<V> {
     /// One ballot carries two values.
     TwoValues(Ballot, [V; 2]),

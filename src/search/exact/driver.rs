@@ -52,10 +52,10 @@ impl Driver {
         matches: impl Fn(&dyn AnyEnvelope) -> bool,
     ) -> Option<Arc<dyn AnyEnvelope>> {
         for flight in self.sim.messages_in_flight().iter().rev() {
-            let message = flight.message();
+            let message = &*flight.message;
             let is_on_link = message.from() == from && message.to() == to;
             if is_on_link && kinds.contains(&message.kind()) && matches(message) {
-                return Some(flight.shared_message());
+                return Some(flight.message.clone());
             }
         }
         None
@@ -67,8 +67,8 @@ impl Driver {
 
         // A reply would be the newest message, and would have been sent in this step.
         let newest = self.sim.messages_in_flight().pop()?;
-        let is_reply = newest.message().sent_in_step() == self.sim.step_count();
-        if is_reply { Some(Event::Deliver(newest.message().id())) } else { None }
+        let is_reply = newest.message.sent_in_step() == self.sim.step_count();
+        if is_reply { Some(Event::Deliver(newest.message.id())) } else { None }
     }
 
     /// Delivers a request and its reply.

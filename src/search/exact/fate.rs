@@ -122,7 +122,7 @@ impl<'a> Fates<'a> {
             };
         }
 
-        let is_committed = facts.profile.was_executed(request, facts.safety());
+        let is_committed = facts.profile.was_executed(request, &facts.safety);
         if is_committed {
             return Some(Fate::Committed);
         }
@@ -145,7 +145,7 @@ impl<'a> Fates<'a> {
 
 /// The fate of a confirmed transaction, if some participant has violated its atomicity and has not committed it since.
 fn split_transaction(facts: &Facts, number: u64) -> Option<Fate> {
-    let mut violations = facts.safety().violations.iter();
+    let mut violations = facts.safety.violations.iter();
     let violation = violations.find(|violation| violation.number("transaction") == number)?;
     let Datum::Node(participant) = violation.value("other") else { return None };
 

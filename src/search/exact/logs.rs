@@ -13,7 +13,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// What can become of a log entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum EntryStatus {
     /// No run removes it from every log.
     Safe,
@@ -25,7 +24,6 @@ pub enum EntryStatus {
 
 /// An entry that is in some log, and its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct EntryVerdict {
     /// The index, from 1.
     pub index: u64,
@@ -121,7 +119,6 @@ fn judge(search: &LogSearch<'_>, entry: LogEnd) -> EntryVerdict {
 
 /// Why no run of Raft produces some logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum LogContradiction {
     /// An entry has a lower term than the one before it, or term 0.
     TermFalls {

@@ -16,7 +16,7 @@ use crate::sim::Simulation;
 /// For each instance, the verdicts of its values, and then that of any other command.
 pub(super) fn verdicts(sim: &dyn Simulation, facts: &Facts) -> Result<Vec<ValueVerdict>, NoExactOutlook> {
     let instances = instances(facts);
-    if !facts.safety().violations.is_empty() || instances.iter().any(Instance::ignores_chosen) {
+    if !facts.safety.violations.is_empty() || instances.iter().any(Instance::ignores_chosen) {
         return Err(NoExactOutlook::State);
     }
 
@@ -128,7 +128,7 @@ impl Instance {
     /// In Multi-Paxos, switches to the variant of a sentence that names the slot.
     fn with_slot(&self, text: UiText) -> UiText {
         let Some(slot) = self.slot else { return text };
-        UiText { key: format!("{}-in-slot", text.key).into(), ..text }.with("slot", slot)
+        UiText::new(format!("{}-in-slot", text.key), text.arguments).with("slot", slot)
     }
 }
 

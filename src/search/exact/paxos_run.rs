@@ -121,7 +121,7 @@ pub(super) fn choose(from: &dyn Simulation, goal: &Goal<'_>) -> Option<Vec<Event
 }
 
 fn ballots_of_proposals_in_flight(sim: &dyn Simulation) -> BTreeSet<Ballot> {
-    let proposals = sim.messages_in_flight().into_iter().filter(|flight| *flight.message().kind() == PROPOSE);
+    let proposals = sim.messages_in_flight().into_iter().filter(|flight| *flight.message.kind() == PROPOSE);
     proposals.filter_map(|proposal| ballot_in(proposal.field("ballot"))).collect()
 }
 

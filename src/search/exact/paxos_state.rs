@@ -143,10 +143,10 @@ pub(super) fn single_decree(facts: &Facts) -> Instance {
     }
     instance.unused_acceptors = instance.acceptors_where(Option::is_none);
 
-    for command in facts.safety().requested() {
+    for command in facts.safety.requested() {
         instance.add_value(Some(command));
     }
-    instance.add_history(paxos_record(facts.safety()), facts.config.quorum());
+    instance.add_history(paxos_record(&facts.safety), facts.config.quorum());
     instance
 }
 
@@ -175,7 +175,7 @@ fn slots_with_proposals(facts: &Facts) -> BTreeMap<u64, Instance> {
     let mut slots: BTreeMap<u64, Instance> = BTreeMap::new();
 
     // The proposals that the history of the run has recorded.
-    let history = multi_paxos::guarantees::records_by_slot(facts.safety());
+    let history = multi_paxos::guarantees::records_by_slot(&facts.safety);
     history
         .for_each(|slot, ballots| slots.entry(slot).or_default().add_history(ballots, facts.config.quorum()));
 
@@ -188,7 +188,7 @@ fn slots_with_proposals(facts: &Facts) -> BTreeMap<u64, Instance> {
 
     // Those in flight.
     for flight in &facts.messages {
-        if *flight.message().kind() == PROPOSE
+        if *flight.message.kind() == PROPOSE
             && let Some(Datum::Number(slot)) = flight.field("slot")
             && let Some(value) = flight.field("value")
         {

@@ -69,7 +69,7 @@ fn candidacy(candidate: &Raft, facts: &Facts) -> Option<SenderRole> {
     let mut granted = candidate.votes_granted;
     let mut undecided = NodeSet::default();
 
-    let messages = facts.messages.iter().map(|flight| flight.message());
+    let messages = facts.messages.iter().map(|flight| &*flight.message);
     for message in messages.filter(|message| message.epoch() == candidate.term()) {
         if *message.kind() == VOTE_REPLY && message.to() == candidate.id {
             if message.field("vote_granted") == Some(Datum::Flag(true)) {
@@ -99,7 +99,7 @@ fn has_vote_for(voter: &Raft, candidate: &Raft) -> bool {
 /// The entries in flight. Those of a current leader are left out, because it can send them again.
 fn appends_of_former_leaders(facts: &Facts) -> BTreeMap<Leadership, Vec<Append>> {
     let mut appends: BTreeMap<Leadership, Vec<Append>> = BTreeMap::new();
-    for message in facts.messages.iter().map(|flight| flight.message()) {
+    for message in facts.messages.iter().map(|flight| &*flight.message) {
         let sender = Leadership { term: message.epoch(), leader: message.from() };
         let still_leads = facts.leaders().any(|node| node.id == sender.leader && node.epoch == sender.term);
         if !still_leads && let Some(append) = append_in(message, facts) {
@@ -130,7 +130,7 @@ fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
     if *message.kind() == SNAPSHOT
         && let Some(Datum::Number(last_index)) = message.field("last_included_index")
     {
-        let committed = raft_record(facts.safety()).longest_applied.up_to(last_index);
+        let committed = raft_record(&facts.safety).longest_applied.up_to(last_index);
         return Some(Append { id, to, prev_log_index: 0, log: terms_in(&committed) });
     }
     None

@@ -194,7 +194,7 @@ impl Completer<'_> {
         let candidates = self.facts.messages.iter().filter(move |in_flight| verb.applies_to(in_flight.held));
 
         Box::new(candidates.filter_map(move |in_flight| {
-            let message = in_flight.message();
+            let message = &*in_flight.message;
             let from = message.from();
             let to = message.to();
 
@@ -349,7 +349,7 @@ impl Completer<'_> {
         for node in &self.facts.nodes {
             subjects.extend(self.newest_entries(node));
         }
-        for violation in &self.facts.safety().violations {
+        for violation in &self.facts.safety.violations {
             let about = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
             subjects.push(Suggestion::new(violation.guarantee, about));
         }
@@ -453,8 +453,8 @@ fn suggest_view(name: &'static str) -> Suggestion {
 
 fn about_message(in_flight: &AnyInFlight) -> UiText {
     let key = if in_flight.held { "complete.held" } else { "complete.message" };
-    let contents = describe::message_contents(in_flight.message());
-    UiText::plain(key).with("message", in_flight.message().id().to_string()).with("contents", contents)
+    let contents = describe::message_contents(&*in_flight.message);
+    UiText::plain(key).with("message", in_flight.message.id().to_string()).with("contents", contents)
 }
 
 /// The role of a node, with its term or view if it has one.

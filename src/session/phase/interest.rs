@@ -2,11 +2,12 @@
 
 use super::rejections::Rejection;
 use super::{Planner, can_any_arrive, has_effect};
-use crate::account::{self, event::DropCause};
+use crate::account;
 use crate::catalog;
 use crate::model::overview::{OverviewInput, TrackedRound};
 use crate::model::{Activity, AnyEnvelope, Event, Facts};
 use crate::protocol::news::{is_heartbeat, is_reply};
+use crate::sim::DropCause;
 use crate::sim::Step;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
@@ -67,7 +68,9 @@ impl<'a> PlayedPhase<'a> {
         // A phase may have thousands of replies, so the past is read only once for each receiver.
         let mut oldest_requests = BTreeMap::new();
         let deliveries = steps.iter().filter(|step| matches!(step.event, Event::Deliver(_)));
-        for reply in deliveries.filter_map(|step| step.message()).filter(|message| is_reply(*message)) {
+        for reply in
+            deliveries.filter_map(|step| step.message.as_deref()).filter(|message| is_reply(*message))
+        {
             let request = planner.cause(reply).and_then(|cause| cause.handled);
             if let Some(request) = request.filter(|request| !is_heartbeat(*request)) {
                 let oldest = oldest_requests.entry(reply.to()).or_insert(request.sent_in_step());
@@ -82,14 +85,14 @@ impl<'a> PlayedPhase<'a> {
     }
 
     fn is_more_than_routine(&self, step: &Step) -> bool {
-        match (&step.event, step.message()) {
+        match (&step.event, step.message.as_deref()) {
             (Event::Timeout(_, timer, _), _) => {
                 let is_heartbeat = timer.is_heartbeat;
                 !is_heartbeat && !step.sent.is_empty()
             }
             (Event::Deliver(_), Some(message)) => has_effect(step) && self.matters_to_round(message),
             // Even the loss of a heartbeat shows what a lossy network does.
-            (Event::Drop(_), _) if DropCause::of(step) == Some(DropCause::LossyNetwork) => true,
+            (Event::Drop(_), _) if step.drop_cause == Some(DropCause::LossyNetwork) => true,
             (Event::Drop(_), Some(message)) => !self.is_minor_loss(step) && self.matters_to_round(message),
             // Any other event, such as a crash or a request, always counts.
             _ => true,
@@ -98,7 +101,7 @@ impl<'a> PlayedPhase<'a> {
 
     /// Whether a step drops a message that could not arrive while others still can, which is no reason to stop.
     fn is_minor_loss(&self, step: &Step) -> bool {
-        step.loss_reason.is_some()
+        step.drop_cause.is_some()
             && *self.has_more_arrivals.get_or_init(|| can_any_arrive(&self.planner.sim.facts()))
     }
 

@@ -22,7 +22,7 @@ pub(crate) struct Rejection {
 
 impl Rejection {
     fn of(step: &Step) -> Option<Rejection> {
-        let message = step.message().filter(|_| matches!(step.event, Event::Deliver(_)))?;
+        let message = step.message.as_deref().filter(|_| matches!(step.event, Event::Deliver(_)))?;
         let is_answer = is_rejection(message);
         let is_rejected = step.sent.iter().any(|answer| is_rejection(&**answer));
 
@@ -34,7 +34,7 @@ impl Rejection {
     #[cfg(feature = "screen")]
     pub(crate) fn already_shown<'a>(shown: impl Iterator<Item = &'a Step>) -> Vec<Rejection> {
         let is_traffic = |step: &&Step| match step.event {
-            Event::Timeout(_, timer, _) => timer.is_heartbeat(),
+            Event::Timeout(_, timer, _) => timer.is_heartbeat,
             _ => super::is_arrival(&step.event),
         };
 
@@ -62,8 +62,8 @@ fn is_uneventful(step: &Step) -> bool {
     let has_moved_on = before.activity() != after.activity()
         || before.epoch != after.epoch
         || before.commit_progress() != after.commit_progress()
-        || stored.any(|field| (field.differs)(before.any_state(), after.any_state()));
-    !has_moved_on && step.is_correct() && step.acknowledged().is_empty() && !account::has_bug_acted(step)
+        || stored.any(|field| (field.differs)(&*before.state, &*after.state));
+    !has_moved_on && step.is_correct() && step.acknowledged.is_empty() && !account::has_bug_acted(step)
 }
 
 #[cfg(feature = "screen")]
@@ -79,7 +79,7 @@ impl super::PhasePlan {
 
         let mut rejections = std::collections::BTreeSet::new();
         for step in self.steps.iter().filter(|step| matches!(step.event, Event::Deliver(_))) {
-            let messages = step.message().into_iter().chain(step.sent.iter().map(|sent| &**sent));
+            let messages = step.message.as_deref().into_iter().chain(step.sent.iter().map(|sent| &**sent));
             rejections.extend(messages.filter(|message| is_rejection(*message)).map(|message| message.id()));
         }
         Some(rejections.len())

@@ -64,7 +64,7 @@ fn describe(report: &SearchReport, now: &Facts, later: Option<&Facts>, catalog: 
 /// Whether a request has neither got a reply nor taken effect.
 fn is_unfulfilled(request: &Request, facts: &Facts) -> bool {
     let has_taken_effect = facts.profile.liveness.was_executed;
-    request.reply().is_none() && !has_taken_effect(request, facts.safety())
+    request.reply().is_none() && !has_taken_effect(request, &facts.safety)
 }
 
 /// Whether a request is pending now, but no longer after the trial run.

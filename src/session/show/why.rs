@@ -94,7 +94,7 @@ impl Explainer<'_> {
         for (text, rule) in description.in_full(self.catalog) {
             output.push(format!("  {}", self.with_source(text, rule, step)));
         }
-        for violation in step.violations() {
+        for violation in &step.violations {
             output.push(format!("  {}", describe::violation(violation, self.catalog)));
         }
         output

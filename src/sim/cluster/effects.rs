@@ -132,7 +132,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Records a rule that a node applied. If the injected bugs are secret, a violated rule is not revealed.
     fn record_reason(&mut self, reason: Reason, step: &mut Step) {
-        if self.config.hides_bugs && reason.bug().is_some() {
+        if self.config.hides_bugs && reason.bug.is_some() {
             let is_crash_or_restart = matches!(step.event, Event::Crash(_) | Event::Restart(_));
             step.reasons.extend(reason.redacted(is_crash_or_restart));
             return;

@@ -4,8 +4,9 @@
 //! timer is not armed.
 
 use super::Cluster;
-use crate::model::{AdminCommand, Event, MessageAction, MessageId, NodeId, Timer, UiText};
+use crate::model::{AdminCommand, Event, MessageAction, MessageId, NodeId, ReadMode, Timer, UiText};
 use crate::protocol::{Effects, Protocol};
+use crate::sim::DropCause;
 use crate::sim::network::{Envelope, InFlight};
 use crate::sim::script::resolve::hold_error_key;
 use crate::sim::{Refusal, Simulation};
@@ -43,16 +44,16 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Why the message that an event drops would not have arrived anyway. A paused node would have received it later.
-    pub(super) fn drop_reason(&self, event: &Event) -> Option<UiText> {
+    pub(super) fn drop_cause(&self, event: &Event) -> Option<DropCause> {
         let Event::Drop(id) = *event else { return None };
         let Envelope { from, to, .. } = *self.network.first_copy(id)?.envelope;
 
         if !self.host(to).up {
-            Some(UiText::plain(crate::sim::RECEIVER_DOWN).with("node", to))
+            Some(DropCause::ReceiverDown)
         } else if self.network.is_cut(from, to) {
-            Some(UiText::plain("event.lost-cut").with("from", from).with("to", to))
+            Some(DropCause::LinkDown)
         } else if self.network.will_lose(id) {
-            Some(UiText::plain(crate::sim::RANDOM_LOSS))
+            Some(DropCause::LossyNetwork)
         } else {
             None
         }
@@ -81,7 +82,7 @@ impl<P: Protocol> Cluster<P> {
                 Err(UiText::plain("refusal.no-bug").with("name", bug.name))
             }
             Event::SpontaneousStep(_) => Err(UiText::plain("refusal.not-recorded")),
-            Event::Read(node, _, mode) => self.check_read(*node, mode),
+            Event::Read(node, _, mode) => self.check_read(*node, *mode),
             Event::Retry(number, node) => self.check_retry(*number, *node),
             Event::Admin(node, command) => self.check_admin_command(*node, *command),
             Event::Timeout(node, timer, choice) => self.check_timeout(*node, timer, *choice),
@@ -158,11 +159,11 @@ impl<P: Protocol> Cluster<P> {
     }
 
     /// Checks that a node supports a read mode. One that an external program runs supports only local reads.
-    fn check_read(&self, node: NodeId, mode: &'static str) -> Result<(), Refusal> {
+    fn check_read(&self, node: NodeId, mode: ReadMode) -> Result<(), Refusal> {
         if !P::PROFILE.read_modes.contains(&mode) {
             return Err(UiText::plain("refusal.no-reads").with("mode", mode));
         }
-        if mode != "local" && self.is_external(node) {
+        if mode != ReadMode::Local && self.is_external(node) {
             return Err(UiText::plain("written.no-reads").with("node", node));
         }
         Ok(())

@@ -10,7 +10,7 @@
 //! explained.
 
 use super::Cluster;
-use crate::model::{BugSet, Diagnostic, NodeId, NodeSet};
+use crate::model::{BugSet, Diagnostic, ErrorKind, NodeId, NodeSet, ProgramError};
 use crate::protocol::departures::BuiltInStep;
 use crate::protocol::external::{self, ExternalServer, ParsedResponse, Stimulus};
 use crate::protocol::{Effect, Effects, Input, Message, Protocol, World};
@@ -183,11 +183,15 @@ fn report_failure<P: Protocol>(error: Diagnostic, stimulus: &Stimulus<P>, out: &
     }
 
     // A reason can hold only a static catalog key.
-    let message = error.message();
+    let message = &error.message;
     let key = match message.key {
         Cow::Borrowed(key) => key,
         Cow::Owned(_) => "written.no-answer",
     };
-    let violation = external::violation(out.node, external::main_rule(out), key, &message.arguments);
+    let mut violation = external::violation(out.node, external::main_rule(out), key, &message.arguments);
+    violation.program_error = Some(match message.error_kind {
+        Some(ErrorKind::Program(error)) => error,
+        _ => ProgramError::Other,
+    });
     external::put_mismatch_first(violation, out);
 }

@@ -97,13 +97,13 @@ impl<P: Protocol> Cluster<P> {
         let unpaused = self.nodes.iter().filter(|host| host.paused_at.is_none());
         unpaused
             .flat_map(|host| host.armed_timers().map(|(timer, due)| Timeout { due, node: host.id, timer }))
-            .min_by_key(|timeout| (timeout.due, timeout.node, timeout.timer.index()))
+            .min_by_key(|timeout| (timeout.due, timeout.node, timeout.timer.index))
     }
 
     /// Returns the event in which a timer fires. If it must name another node, one is drawn at random.
     fn timeout_event(&self, Timeout { node, timer, .. }: Timeout) -> Event {
         let choices: Vec<NodeId> = self.timeout_choices(timer).iter().collect();
-        let times_armed = self.host(node).timers[timer.index()].times_armed;
+        let times_armed = self.host(node).timers[timer.index].times_armed;
         let drawn = schedule::draw_choice(self.config.seed, node, times_armed, choices.len());
         Event::Timeout(node, timer, drawn.and_then(|index| choices.get(index).copied()))
     }

@@ -93,7 +93,7 @@ impl<P: Protocol> Host<P> {
 
     /// Iterates over the armed timers, each with its deadline.
     pub(super) fn armed_timers(&self) -> impl Iterator<Item = (&'static Timer, u64)> {
-        P::PROFILE.timers.iter().filter_map(|&timer| self.timers[timer.index()].due.map(|due| (timer, due)))
+        P::PROFILE.timers.iter().filter_map(|&timer| self.timers[timer.index].due.map(|due| (timer, due)))
     }
 
     /// Returns for each timer whether it is armed. Fingerprints include this, but not the deadlines.
@@ -102,14 +102,14 @@ impl<P: Protocol> Host<P> {
     }
 
     pub(super) fn is_armed(&self, timer: &Timer) -> bool {
-        self.timers[timer.index()].due.is_some()
+        self.timers[timer.index].due.is_some()
     }
 
     /// Arms or disarms a timer. Effects that do not concern timers are ignored.
     pub(super) fn apply_timer_effect(&mut self, effect: &Effect<P>, config: &Config, now: u64) {
         match effect {
             Effect::Arm(timer) => self.arm(timer, config, now),
-            Effect::ArmFor(timer, duration) => self.timers[timer.index()].due = Some(now + duration),
+            Effect::ArmFor(timer, duration) => self.timers[timer.index].due = Some(now + duration),
             Effect::Disarm(timer) => self.disarm(timer),
             _ => {}
         }
@@ -118,15 +118,15 @@ impl<P: Protocol> Host<P> {
     /// Arms a timer with a random timeout.
     fn arm(&mut self, timer: &Timer, config: &Config, now: u64) {
         // Heartbeat timers keep their usual range.
-        let range = if timer.is_heartbeat() { None } else { self.timeout_range };
+        let range = if timer.is_heartbeat { None } else { self.timeout_range };
 
-        let state = &mut self.timers[timer.index()];
+        let state = &mut self.timers[timer.index];
         state.due = Some(now + schedule::draw_timeout(config, self.id, timer, state.times_armed, range));
         state.times_armed += 1;
     }
 
     pub(super) fn disarm(&mut self, timer: &Timer) {
-        self.timers[timer.index()].due = None;
+        self.timers[timer.index].due = None;
     }
 
     pub(super) fn disarm_timers(&mut self) {
@@ -203,7 +203,7 @@ impl<P: Protocol> Cluster<P> {
 
         host.timeout_range = range;
         for timer in P::PROFILE.timers {
-            if !timer.is_heartbeat() && host.is_armed(timer) {
+            if !timer.is_heartbeat && host.is_armed(timer) {
                 host.arm(timer, &config, now);
             }
         }

@@ -6,7 +6,9 @@
 //! Nodes and users number requests from 1, and that history from 0.
 
 use super::{Cluster, Host};
-use crate::model::{Activity, AvailabilityState, Command, Event, EventTime, NodeId, NodeSet, Reason, Ticket};
+use crate::model::{
+    Activity, AvailabilityState, Command, Event, EventTime, NodeId, NodeSet, ReadMode, Reason, Ticket,
+};
 use crate::protocol::{Effect, Effects, Input, Protocol};
 use crate::sim::Step;
 use std::sync::Arc;
@@ -16,7 +18,7 @@ struct IncomingRequest {
     /// The command to execute, or the key to read.
     command: Command,
     /// The read mode, or `None` for a write.
-    read_mode: Option<&'static str>,
+    read_mode: Option<ReadMode>,
     /// The number of the request that this one retries, from 0.
     retry_of: Option<u64>,
 }

@@ -94,7 +94,7 @@ impl<P: Protocol> Cluster<P> {
         // The first number tells the kinds of stimulus apart.
         match stimulus {
             Stimulus::Input(Input::Receive { from, message }) => (0_u8, from, message).hash(&mut hasher),
-            Stimulus::Input(Input::Timeout(timer, choice)) => (1_u8, timer.index(), choice).hash(&mut hasher),
+            Stimulus::Input(Input::Timeout(timer, choice)) => (1_u8, timer.index, choice).hash(&mut hasher),
             Stimulus::Input(Input::Request(command, number)) => (2_u8, command, number).hash(&mut hasher),
             Stimulus::Restart => (3_u8, &host.program_disk).hash(&mut hasher),
         }
@@ -150,7 +150,7 @@ impl<P: Protocol> Cluster<P> {
         if self.host(id).node == before {
             self.host_mut(id).node = before;
         }
-        out.list.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.bug().is_none()));
+        out.list.retain(|effect| !matches!(effect, Effect::Because(reason) if reason.bug.is_none()));
     }
 
     /// Captures the step that a node has just taken, before its effects are executed.
@@ -235,5 +235,5 @@ impl<P: Protocol> Cluster<P> {
 /// Returns the reason that reports an invalid or missing response, if the step failed.
 fn program_failure<P: Protocol>(out: &mut Effects<P>) -> Option<&mut Reason> {
     let Effect::Because(reason) = out.list.first_mut()? else { return None };
-    if reason.program_error().is_some() { Some(reason) } else { None }
+    if reason.program_error.is_some() { Some(reason) } else { None }
 }

@@ -38,10 +38,10 @@ pub fn can_make_requests_at_start<P: Protocol>(
     dependencies: GoalDependencies,
     symmetry: Symmetry,
 ) -> bool {
-    if symmetry != Symmetry::ServerRoles || !dependencies.is_symmetric_in_values() {
+    if symmetry != Symmetry::ServerRoles || !dependencies.is_symmetric_in_values {
         return false;
     }
-    let Some(max_round) = bounds.max_epoch() else { return false };
+    let Some(max_round) = bounds.max_epoch else { return false };
 
     let is_undisturbed = bounds.crashes == Some(0) && start.network.in_flight.is_empty();
     is_undisturbed && start.nodes.iter().all(|host| host.up && host.node.next_epoch() == Some(max_round))
@@ -121,7 +121,7 @@ impl<P: Protocol> MoveGenerator<P> {
                 && used.has_left(Counter::Requests, bounds.requests)
         };
         let has_round_left =
-            node.next_epoch.is_some_and(|epoch| bounds.max_epoch().is_none_or(|max| epoch <= max));
+            node.next_epoch.is_some_and(|epoch| bounds.max_epoch.is_none_or(|max| epoch <= max));
         let may_crash = used.has_left(Counter::Crashes, bounds.crashes);
 
         !node.is_running || (may_be_triggered && has_round_left) || may_crash

@@ -96,7 +96,7 @@ impl<P: Protocol> MoveGenerator<P> {
     /// Whether a node has advanced to a term or round beyond the bound.
     #[inline]
     fn exceeds_max_epoch(&self, before: &HostInfo, after: &HostInfo) -> bool {
-        after.epoch > before.epoch && self.bounds.max_epoch().is_some_and(|max| after.epoch > max)
+        after.epoch > before.epoch && self.bounds.max_epoch.is_some_and(|max| after.epoch > max)
     }
 
     /// Whether a move is a client request that changes nothing. If the client history is part of the state, every

@@ -27,7 +27,7 @@ pub fn usable_symmetry<P: Protocol>(
     let has_cut_links = start.network.cuts(start.config().nodes).iter().any(|cut| !cut.is_empty());
     let has_random_write = start.safety.requested().iter().any(|command| command.ends_with("=random"));
     let has_different_programs = start.program.as_ref().is_some_and(|program| !program.runs_all_nodes());
-    if !dependencies.is_symmetric_in_nodes() || has_cut_links || has_random_write || has_different_programs {
+    if !dependencies.is_symmetric_in_nodes || has_cut_links || has_random_write || has_different_programs {
         return Symmetry::None;
     }
 

@@ -301,7 +301,7 @@ impl<P: Protocol> Tables<P> {
 
         // The goal expects the requests to be numbered as in a run.
         let mut facts = cluster.facts();
-        if let Some(clients) = &facts.safety().clients {
+        if let Some(clients) = &facts.safety.clients {
             facts.clients = Arc::new(clients.renumbered_in_order());
         }
         facts
@@ -314,10 +314,8 @@ impl<P: Protocol> Tables<P> {
             if let Event::Timeout(node, timer, _) = event
                 && node.index() == node_index
             {
-                timeouts.push(TimeoutMove {
-                    event: self.intern_event(&event),
-                    is_heartbeat: timer.is_heartbeat(),
-                });
+                timeouts
+                    .push(TimeoutMove { event: self.intern_event(&event), is_heartbeat: timer.is_heartbeat });
             }
         }
         timeouts.into()

@@ -1,6 +1,6 @@
 //! Parses the commands that change the members of a cluster: `add`, `members` and `force`.
 
-use super::parse::{CommandWords, Grammar, Word, error_at, expect_rest};
+use super::parse::{CommandWords, Grammar, Word, bad_argument, error_at, expect_rest};
 use super::{LocatedText, MemberChange, ScriptCommand};
 use crate::model::{AdminCommand, Diagnostic, Event};
 
@@ -18,7 +18,7 @@ impl Grammar {
             Some(word) if word.text == "learner" => {
                 Ok(ScriptCommand::Members(MemberChange::MakeLearner(node)))
             }
-            Some(word) => Err(error_at("error.too-much", word).suggest_nearest(word.text, ["learner"])),
+            Some(word) => Err(bad_argument("error.too-much", word).suggest_nearest(word.text, ["learner"])),
         }
     }
 

@@ -88,7 +88,7 @@ pub fn read_state_file(path: &Path) -> io::Result<Vec<u8>> {
 
 /// Reads a file that the user has named.
 pub fn read(path: &str) -> Result<Vec<u8>, Diagnostic> {
-    read_state_file(path.as_ref()).map_err(|error| io_error("error.read", path, &error))
+    read_state_file(path.as_ref()).map_err(|error| read_error(path, &error))
 }
 
 /// Reads at most `max_bytes` bytes.

@@ -273,7 +273,7 @@ impl Lab {
 
     /// Whether the user has only stepped since injecting a bug, and has not seen it fail.
     fn has_untried_bug(&self) -> bool {
-        if self.facts.injected_bugs.is_empty() || !self.facts.safety().violations.is_empty() {
+        if self.facts.injected_bugs.is_empty() || !self.facts.safety.violations.is_empty() {
             return false;
         }
         matches!(self.last_user_action(), Some(Event::InjectBug(_)))

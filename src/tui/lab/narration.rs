@@ -154,7 +154,7 @@ impl Lab {
                 history,
                 previous: from,
                 step,
-                earlier: shown.safety(),
+                earlier: &shown.safety,
                 cluster: history.cluster(),
             };
             let descriptions = vec![StepDescription::of(&scene)];
@@ -172,5 +172,5 @@ impl Lab {
 /// Whether a step drops a message that could have arrived. Such a step is explained together with the drops just before
 /// it, which needs a replay.
 pub(super) fn is_deliberate_drop(step: &Step) -> bool {
-    matches!(step.event, Event::Drop(_)) && step.loss_reason.is_none()
+    matches!(step.event, Event::Drop(_)) && step.drop_cause.is_none()
 }

@@ -32,7 +32,7 @@ impl Lab {
             |node: &NodeFacts| matches!(node.activity(), Activity::Campaigning | Activity::Leading);
 
         let overtaken = self.facts.messages.iter().filter(|flight| {
-            let message = flight.message();
+            let message = &*flight.message;
             let was_under_way = message.sent_in_step() < timeout.number && flight.due > timeout.time;
             // A node with a round of its own waits for replies, and any other for the node that has one.
             let is_awaited = if message.to() == *node {

@@ -136,7 +136,7 @@ impl Lab {
 
     /// The one violation that the screen names: that of the story's guarantee, or else the latest.
     pub(super) fn named_violation(&self) -> Option<&Violation> {
-        let violations = &self.facts.safety().violations;
+        let violations = &self.facts.safety.violations;
         let guarantee = self.story().and_then(|story| story.subject.guarantee);
         violations.iter().find(|violation| Some(violation.guarantee) == guarantee).or(violations.last())
     }
@@ -170,7 +170,7 @@ impl Lab {
     pub(super) fn story_hint(&self, story: &BugStory) -> UiText {
         let step = self.facts.step;
         if step < story.last_step {
-            let is_before_failure = self.facts.safety().violations.is_empty();
+            let is_before_failure = self.facts.safety.violations.is_empty();
             let key =
                 if story.stops_at(step) && is_before_failure { "hint.bug-acts" } else { "hint.watch-on" };
             return UiText::plain(key).with("step", step);

@@ -216,7 +216,7 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
     let theme = cx.theme;
     let history = cx.lab.session.history();
     let moment = history.moment(id);
-    let has_violation = moment.is_some_and(|moment| !moment.summary.violated_guarantees().is_empty());
+    let has_violation = moment.is_some_and(|moment| !moment.summary.violated_guarantees.is_empty());
     let style = if has_violation { theme.bad } else { theme.strong };
 
     if id == history.cursor() {

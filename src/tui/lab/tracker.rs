@@ -102,7 +102,7 @@ impl Lab {
     /// The message that the words are about: the one that their step has handled, or else the first that it has sent.
     pub(super) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
         let step = &self.cache.narration.description()?.step;
-        step.message().or(step.sent.first().map(|message| &**message))
+        step.message.as_deref().or(step.sent.first().map(|message| &**message))
     }
 }
 

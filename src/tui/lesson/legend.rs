@@ -101,7 +101,7 @@ impl LessonScreen {
                 if arrow.end == MessageEnd::Lost {
                     marks.push(Symbol::Dropped);
                 }
-                if arrow.end == MessageEnd::Refused || arrow.message.class().is_rejection {
+                if arrow.end == MessageEnd::Refused || arrow.message.class.is_rejection {
                     marks.push(Symbol::Refused);
                 }
                 if arrow.is_sent_earlier {
@@ -118,7 +118,7 @@ impl LessonScreen {
                 if is_blocked(message, diagram) {
                     marks.push(Symbol::Dropped);
                 }
-                if message.class().is_rejection {
+                if message.class.is_rejection {
                     marks.push(Symbol::Refused);
                 }
                 if message.from == message.to {
@@ -132,6 +132,6 @@ impl LessonScreen {
 
 /// Whether the link or the receiver of a message in flight is down.
 fn is_blocked(&ShownMessage { from, to, .. }: &ShownMessage, diagram: &Diagram) -> bool {
-    let crosses_partition = diagram.groups().iter().any(|group| group.contains(from) != group.contains(to));
+    let crosses_partition = diagram.groups.iter().any(|group| group.contains(from) != group.contains(to));
     crosses_partition || diagram.cuts.contains(&(from, to)) || diagram.card(to).is_some_and(|card| !card.up)
 }

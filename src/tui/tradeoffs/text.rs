@@ -2,8 +2,8 @@
 
 use super::Tradeoffs;
 use crate::i18n::MessageCatalog;
-use crate::model::UiText;
 use crate::model::text::{distinct, join};
+use crate::model::{ReadMode, UiText};
 use crate::tradeoffs::{Design, Figures, seconds, with_commas};
 
 pub(super) struct Paragraph {
@@ -93,7 +93,7 @@ fn risk(design: &Design, figures: &Figures) -> Option<UiText> {
         if figures.lost > 0 { "tradeoffs.risk-lost" } else { "tradeoffs.risk-lost-unseen" }
     } else if design.can_read_stale() {
         if figures.stale > 0 { "tradeoffs.risk-stale" } else { "tradeoffs.risk-stale-unseen" }
-    } else if design.read_mode() == Some("lease") {
+    } else if design.read_mode() == Some(ReadMode::Lease) {
         "tradeoffs.risk-lease"
     } else if critical_sites.is_empty() {
         return None;

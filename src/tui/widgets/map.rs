@@ -102,7 +102,7 @@ pub fn draw(
     let card_areas: Vec<Seat> =
         card_areas.iter().map(|(node, card_area)| Seat { node: *node, area: to_rect(*card_area) }).collect();
     let mut map = Map {
-        partition: Partition::of(scene.diagram.groups(), &card_areas),
+        partition: Partition::of(&scene.diagram.groups, &card_areas),
         occupied: card_areas.iter().map(|card_area| card_area.area).collect(),
         lines: Lines::new(area),
         painter,

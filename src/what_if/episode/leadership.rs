@@ -293,7 +293,7 @@ impl Episode<'_> {
         let history = self.run.sim.safety();
         match self.run.family {
             Family::Raft => raft_record(history).longest_applied.last_index(),
-            _ => history.acknowledged().last_index(),
+            _ => history.acknowledged.last_index(),
         }
     }
 

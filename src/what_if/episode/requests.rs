@@ -4,7 +4,7 @@
 //! Chances are in percent, and an option with a *weight* is drawn in proportion to that.
 
 use super::Episode;
-use crate::model::{AdminCommand, Command, Event, NodeId};
+use crate::model::{AdminCommand, Command, Event, NodeId, ReadMode};
 use crate::what_if::harm::INCREMENT;
 use crate::what_if::run::{Family, paxos_value};
 
@@ -45,7 +45,7 @@ impl Episode<'_> {
         match self.choose_request_kind() {
             RequestKind::Write => self.send_write(node).await,
             RequestKind::Read => {
-                let mode = if self.rng.chance(READ_INDEX_PERCENT) { "index" } else { "log" };
+                let mode = if self.rng.chance(READ_INDEX_PERCENT) { ReadMode::Index } else { ReadMode::Log };
                 self.run.apply(Event::Read(node, "x".into(), mode)).await;
             }
             RequestKind::Snapshot => {

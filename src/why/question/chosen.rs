@@ -16,7 +16,7 @@ impl Survey<'_> {
     pub(super) fn about_chosen(&self) -> Option<Question> {
         let facts = self.facts;
         let read_chosen = chosen_values_reader(facts.profile)?;
-        let values = read_chosen(facts.safety());
+        let values = read_chosen(&facts.safety);
         if values.length() == 0 {
             return None;
         }
@@ -32,7 +32,7 @@ impl Survey<'_> {
         for conclusion in (facts.profile.run_results)(facts) {
             let longest_form = conclusion.texts.into_iter().next();
             if let Some(text) = longest_form {
-                parts.push(Part::Sentence(UiText { key: "why.majority-accepted".into(), ..text }));
+                parts.push(Part::Sentence(text.reworded("why.majority-accepted")));
             }
         }
         parts.push(choosing_event);
@@ -48,10 +48,10 @@ impl Survey<'_> {
     pub(super) fn about_rival_values(&self) -> Vec<Question> {
         let facts = self.facts;
         let Some(read_chosen) = chosen_values_reader(facts.profile) else { return Vec::new() };
-        let Some(chosen) = read_chosen(facts.safety()).items() else { return Vec::new() };
+        let Some(chosen) = read_chosen(&facts.safety).items() else { return Vec::new() };
 
         let mut questions = Vec::new();
-        for value in facts.safety().requested() {
+        for value in facts.safety.requested() {
             let datum = Datum::from(&value);
             let acceptors = self.acceptors_of(&datum);
             if acceptors.is_empty() || chosen.contains(&datum) || self.is_unopposed(&value) {
@@ -80,7 +80,7 @@ impl Survey<'_> {
     fn is_unopposed(&self, value: &Command) -> bool {
         let mut requests = self.facts.clients.newest_first();
         let has_client = requests.any(|(_, request)| request.is_pending() && request.command == *value);
-        has_client && self.facts.safety().requested().len() == 1
+        has_client && self.facts.safety.requested().len() == 1
     }
 
     /// Names the values that can still be chosen, if there are several and the [`ExactOutlook`] applies.

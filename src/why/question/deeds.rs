@@ -6,7 +6,7 @@
 //! a learner is unlikely to have expected it.
 
 use super::{Part, Question, Survey};
-use crate::model::{Datum, Event, NodeId, UiText};
+use crate::model::{Datum, Event, NodeId};
 use crate::why::deed::ExplainedAction;
 use crate::why::merge::wording;
 use crate::why::past::about_message;
@@ -83,7 +83,7 @@ impl Survey<'_> {
     fn has_crashed_since(&self, action: &ExplainedAction) -> bool {
         let Datum::Node(node) = action.reason.argument("node") else { return false };
         let steps = action.step + 1..=self.past.current_step();
-        let mut moments = steps.filter_map(|number| self.past.timeline().moment(number));
+        let mut moments = steps.filter_map(|number| self.past.timeline.moment(number));
         moments.any(|moment| moment.event == Event::Crash(node))
     }
 
@@ -110,8 +110,8 @@ impl Survey<'_> {
     pub(super) fn about_message(&mut self) -> Option<Question> {
         let id = self.focus.message?;
         let message =
-            self.facts.messages.iter().map(|flight| flight.message()).find(|message| message.id() == id)?;
-        let text = UiText { key: "question.message".into(), ..about_message(message) };
+            self.facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == id)?;
+        let text = about_message(message).reworded("question.message");
 
         let step = message.sent_in_step();
         let part = match self.past.explain_step(step) {

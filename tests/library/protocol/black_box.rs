@@ -20,8 +20,8 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::{self, Setup};
 use synod::model::{
-    Activity, AdminCommand, Datum, Event, Link, NodeId, NodeSet, PartitionGroups, Request, RequestStatus,
-    TimeRange,
+    Activity, AdminCommand, Datum, Event, Link, NodeId, NodeSet, PartitionGroups, ReadMode, Request,
+    RequestStatus, TimeRange,
 };
 use synod::session::Session;
 use synod::sim::Simulation;
@@ -195,7 +195,8 @@ impl Run {
         let open = self.open();
         let event = match what {
             "write" if open.len() < MAX_OPEN => return self.write(number),
-            "read" if open.len() < MAX_OPEN => pick(self.contract.reads, number / 8).map(|mode| {
+            "read" if open.len() < MAX_OPEN => pick(self.contract.reads, number / 8).map(|name| {
+                let mode = self.sim.profile().read_mode(name).unwrap();
                 let at =
                     pick(&self.leaders(), number / 32).filter(|_| !number.is_multiple_of(4)).unwrap_or(node);
                 Event::Read(at, if number.is_multiple_of(2) { "x" } else { "y" }.into(), mode)
@@ -247,7 +248,7 @@ impl Run {
         let (start, mut next, mut turn) = (self.sim.time(), self.sim.time(), 0);
         // A node that has missed an update catches up by the next request at the latest.
         for node in self.nodes().into_iter().filter(|_| self.contract.protocol == "multi-paxos") {
-            self.act(Event::Read(node, "x".into(), "log"));
+            self.act(Event::Read(node, "x".into(), ReadMode::Log));
         }
         while !self.is_over() {
             let time = self.sim.time();
@@ -416,7 +417,7 @@ fn told(number: u64, request: &Request) -> String {
         }
         other => format!("{other:?}"),
     };
-    let (mode, asked) = (request.read_mode.unwrap_or("write"), request.made_at.step);
+    let (mode, asked) = (request.read_mode.map_or("write", ReadMode::name), request.made_at.step);
     format!("{number}: {} {mode} {} asked at event {asked}, {answer}", request.node, request.command)
 }
 

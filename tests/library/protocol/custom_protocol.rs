@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use synod::catalog::{self, ProtocolEntry, Setup};
 use synod::cli;
 use synod::i18n::Language;
+use synod::model::profile::EpochKind;
 use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, RoleStatus};
 use synod::protocol::{self, Effects, Input, Protocol};
 use synod::session::Session;
@@ -54,7 +55,7 @@ impl Protocol for Echo {
     }
 
     fn status(&self) -> RoleStatus {
-        RoleStatus { activity: Activity::Following, role_key: "word.node", epoch: 0 }
+        RoleStatus::new(Activity::Following, "word.node", 0)
     }
 }
 
@@ -97,17 +98,15 @@ fn an_external_protocol_works_in_every_command_and_pane() {
 fn an_external_protocol_has_leaders_if_it_records_them_and_counts_no_rounds() {
     static LED: [Fact; 1] = [Fact::from_state("led", "list", |_| Datum::Nothing)];
     let session = Session::new(Setup::new(&ENTRY)).unwrap();
-    let has_leaders = |facts: &'static [Fact], highest| {
+    let has_leaders = |facts: &'static [Fact], epoch_kind| {
         let mut state = session.facts();
-        state.profile = Box::leak(Box::new(Profile { facts, max_epoch_option: highest, ..Profile::DEFAULT }));
+        state.profile = Box::leak(Box::new(Profile { facts, epoch_kind, ..Profile::DEFAULT }));
         state.has_leaders()
     };
 
-    for highest in ["max-term", "max-view", "max-generation", ""] {
-        assert!(has_leaders(&LED, highest), "{highest}");
-        assert!(!has_leaders(&[], highest), "{highest}");
+    for kind in [Some(EpochKind::Term), Some(EpochKind::View), None] {
+        assert!(has_leaders(&LED, kind), "{kind:?}");
+        assert!(!has_leaders(&[], kind), "{kind:?}");
     }
-    for highest in ["max-round", "round"] {
-        assert!(!has_leaders(&LED, highest), "{highest}");
-    }
+    assert!(!has_leaders(&LED, Some(EpochKind::Round)));
 }

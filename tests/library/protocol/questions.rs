@@ -51,8 +51,7 @@ fn conclusions(session: &Session) -> String {
     let said = conclusions.map(|conclusion| {
         let saying = &conclusion.texts[0];
         let name = String::from(saying.key.trim_start_matches("pane."));
-        let said = saying.arguments.iter().fold(name, |said, (_, value)| format!("{said} {value}"));
-        format!("{said}, {:?}", conclusion.good)
+        saying.arguments.iter().fold(name, |said, (_, value)| format!("{said} {value}"))
     });
     said.collect::<Vec<_>>().join("; ")
 }
@@ -380,14 +379,14 @@ fn a_chosen_value_is_reported_with_the_first_ballot_that_has_a_majority() {
         "cluster paxos nodes=3 seed=1",
         conclusions,
         &[
-            ("plant n2 accepted=1.n2:X", "chosen-none, None"),
-            ("request n3 X", "chosen-none, None"),
-            ("deliver n3>n3 prepare", "chosen-none, None"),
-            ("deliver n3>n3 promise", "chosen-none, None"),
-            ("deliver n3>n1 prepare", "chosen-none, None"),
-            ("deliver n1>n3 promise", "chosen-none, None"),
-            ("deliver n3>n3 propose", "chosen-none, None"),
-            ("deliver n3>n1 propose", "chosen X 1.n3 n1, n3, Some(true)"),
+            ("plant n2 accepted=1.n2:X", "chosen-none"),
+            ("request n3 X", "chosen-none"),
+            ("deliver n3>n3 prepare", "chosen-none"),
+            ("deliver n3>n3 promise", "chosen-none"),
+            ("deliver n3>n1 prepare", "chosen-none"),
+            ("deliver n1>n3 promise", "chosen-none"),
+            ("deliver n3>n3 propose", "chosen-none"),
+            ("deliver n3>n1 propose", "chosen X 1.n3 n1, n3"),
         ],
     );
 }

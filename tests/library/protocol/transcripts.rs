@@ -210,7 +210,7 @@ fn told(step: &Step) -> String {
         .message
         .as_ref()
         .map_or(String::new(), |message| format!(" {}", describe::message_address(&**message)));
-    let lost = step.loss_reason.as_ref().map_or(String::new(), |lost| format!(" {}", lost.key));
+    let lost = step.describe_drop().map_or(String::new(), |lost| format!(" {}", lost.key));
     let time = if step.time > 0 { format!(" @{}ms", step.time) } else { String::new() };
     let mut text = format!("{}{time} {}{message}{lost}\n", step.number, step.event);
     for reason in &step.reasons {

@@ -31,7 +31,7 @@ fn a_leader_answers_and_followers_refuse() {
         matches!(&clients.get(0).unwrap().status, RequestStatus::Refused(Some(reason)) if reason.rule.name == "not-leader")
     );
     assert_eq!((told(1), told(2)), (Some(("b".into(), Some(1))), None));
-    assert!(clients.violation().is_none());
+    assert!(clients.violation.is_none());
     session.read("goto 0", &mut |_| {}).unwrap();
     assert!(session.history().clients().is_empty(), "nobody had asked yet");
     session.read("forward 6", &mut |_| {}).unwrap();
@@ -45,7 +45,7 @@ fn a_proposer_tells_its_client_what_is_decided_whatever_it_asked_for() {
     let first = clients.get(0).unwrap().reply().unwrap();
     assert_eq!((&*first.result.command, first.result.index), ("X", None));
     assert!(matches!(&clients.get(1).unwrap().status, RequestStatus::Refused(Some(_))));
-    assert!(clients.violation().is_none() && clients.has_replies());
+    assert!(clients.violation.is_none() && clients.has_replies());
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_read_misses_a_lost_write() {
     let (_, right) = clients("raft", &[], &lines);
     // n1 is deposed, so its clients get no answer.
     assert!(matches!(right.get(0).unwrap().status, RequestStatus::Unknown));
-    assert!(right.get(1).unwrap().reply().is_some() && right.violation().is_none());
+    assert!(right.get(1).unwrap().reply().is_some() && right.violation.is_none());
     let lines = [
         "fire n1 election",
         "settle",
@@ -82,7 +82,7 @@ fn a_read_misses_a_lost_write() {
         "read n2 x leader",
     ];
     let (_, broken) = clients("raft", &["majority-of-live"], &lines);
-    assert_eq!(broken.violation(), Some(LinearizabilityViolation::StaleRead(0, 2)));
+    assert_eq!(broken.violation, Some(LinearizabilityViolation::StaleRead(0, 2)));
 }
 
 /// The first row of `show clients`.
@@ -132,7 +132,7 @@ fn a_stale_read_contradicts_an_earlier_answer() {
     let lines =
         ["fire n1 election", "settle", "request n1 x=1", "settle", "read n1 x leader", "read n2 x local"];
     let (_, clients) = clients("raft", &[], &lines);
-    assert_eq!(clients.violation(), Some(LinearizabilityViolation::StaleRead(0, 2)));
+    assert_eq!(clients.violation, Some(LinearizabilityViolation::StaleRead(0, 2)));
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn responses_are_checked_rather_than_log_indexes() {
         "read n3 x local",
     ];
     let (mut session, clients) = clients("raft", &[], &[&leads[..], &again].concat());
-    assert!(clients.violation().is_none() && !clients.get(2).unwrap().is_stale_read);
+    assert!(clients.violation.is_none() && !clients.get(2).unwrap().is_stale_read);
     session.read("expect linearizable and told|length == 1", &mut |_| {}).unwrap();
     // Two primaries, each with a write at the same index.
     let two = [
@@ -167,7 +167,7 @@ fn responses_are_checked_rather_than_log_indexes() {
         "expect linearizable == false and (clients|last).stale",
     ];
     assert_eq!(
-        self::clients("passive", &[], &two).1.violation(),
+        self::clients("passive", &[], &two).1.violation,
         Some(LinearizabilityViolation::StaleRead(3, 4))
     );
     // Two keys are independent, in whatever order servers write them.
@@ -191,7 +191,7 @@ fn a_write_executed_twice_is_found_by_a_read() {
         "read n2 x leader",
     ];
     assert_eq!(
-        clients("raft", &[], &lines).1.violation(),
+        clients("raft", &[], &lines).1.violation,
         Some(LinearizabilityViolation::ExecutedTwice(0, 1, 2))
     );
 }

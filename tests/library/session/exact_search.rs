@@ -112,7 +112,6 @@ pub fn has_happened(finding: &ItemVerdict, outlook: &ExactOutlook, facts: &Facts
             facts.nodes.iter().all(|node| node.log().unwrap().term_at(entry.index) != Some(entry.term))
         }
         ItemVerdict::Value(value) => is_chosen(value, outlook, facts),
-        other => panic!("{other:?}"),
     }
 }
 

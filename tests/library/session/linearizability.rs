@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::model::{
     ClientReply, Clients, Command, CommandResult, Datum, Event, EventTime, LinearizabilityViolation, NodeId,
-    RandomSource, ReadResult, Request, RequestStatus, Store, Ticket,
+    RandomSource, ReadMode, ReadResult, Request, RequestStatus, Store, Ticket,
 };
 use synod::sim::Simulation;
 
@@ -66,7 +66,7 @@ fn by_definition(clients: &Clients, key: &str) -> bool {
 
 fn agrees(clients: &Clients) -> bool {
     let right = ["x", "y"].iter().all(|key| by_definition(clients, key));
-    assert_eq!(clients.violation().is_none(), right, "{:?}\n{clients:#?}", clients.violation());
+    assert_eq!(clients.violation.is_none(), right, "{:?}\n{clients:#?}", clients.violation);
     right
 }
 
@@ -94,7 +94,7 @@ fn made_up(rng: &mut Rng) -> Clients {
             let ticket = Ticket { epoch: 0, index: number };
             clients.record_request((NodeId::FIRST, &command, when(step)), Ok(ticket));
             if reads {
-                clients.mark_as_read("local");
+                clients.mark_as_read(ReadMode::Local);
             }
             open.push((number, command, reads));
         } else if !open.is_empty() {
@@ -143,7 +143,7 @@ fn long(rng: &mut Rng) -> Clients {
         let ticket = Ticket { epoch: 0, index: number };
         clients.record_request((NodeId::FIRST, &command, when(step)), Ok(ticket));
         clients.record_request((NodeId::FIRST, &"x".into(), when(step + 1)), Ok(Ticket::default()));
-        clients.mark_as_read("local");
+        clients.mark_as_read(ReadMode::Local);
         let before = store.get("x");
         let is_lost = lost < 2 && rng.below(6) == 0;
         lost += u32::from(is_lost);
@@ -220,7 +220,7 @@ fn a_contradiction_names_the_answers_that_show_it() {
             clients.record_request((node, &command.into(), when(step)), Ok(ticket));
             match answer.parse::<u64>() {
                 Ok(held) => {
-                    clients.mark_as_read("local");
+                    clients.mark_as_read(ReadMode::Local);
                     clients.record_read_reply(
                         number,
                         ReadResult { value: held.into(), last_write_index: 0 },
@@ -233,7 +233,7 @@ fn a_contradiction_names_the_answers_that_show_it() {
                 Err(_) => {}
             }
         }
-        clients.violation()
+        clients.violation
     };
     assert_eq!(told(&["x=1: done", "x=1: done", "x: 1"]), None);
     assert_eq!(told(&["x=1: done", "x=2: done", "x: 1"]), Some(LinearizabilityViolation::StaleRead(1, 2)));
@@ -252,16 +252,16 @@ fn unanswered_requests_contradict_nothing() {
     let mut before = Clients::default();
     before.record_request((NodeId::FIRST, &"x=1".into(), when(1)), Ok(Ticket::default()));
     before.record_request((NodeId::FIRST, &"x".into(), when(2)), Ok(Ticket::default()));
-    before.mark_as_read("local");
+    before.mark_as_read(ReadMode::Local);
     let mut after = before.clone();
     after.record_request((NodeId::FIRST, &"y".into(), when(9)), Err(None));
     // It was accepted in another term.
     after.record_reply(NodeId::FIRST, Ticket { epoch: 7, index: 0 }, done("x=1", 10), true);
-    assert!(after.violation().is_none() && !after.has_replies() && after.len() == 3);
+    assert!(after.violation.is_none() && !after.has_replies() && after.len() == 3);
     assert!(matches!(after.get(0).unwrap().status, RequestStatus::Pending));
     assert!(matches!(after.get(2).unwrap().status, RequestStatus::Refused(None)));
     after.record_read_reply(1, ReadResult { value: 7_u64.into(), last_write_index: 0 }, when(11));
-    assert!(before.violation().is_none() && after.violation().is_some());
+    assert!(before.violation.is_none() && after.violation.is_some());
     assert!(before.get(1).unwrap().reply().is_none() && after.get(1).unwrap().reply().is_some());
 }
 
@@ -280,7 +280,7 @@ fn all_clients_get_the_same_requested_value() {
                 *wished,
             );
         }
-        clients.violation()
+        clients.violation
     };
     assert_eq!(all(&[("X", true), ("X", true)]), None);
     assert_eq!(

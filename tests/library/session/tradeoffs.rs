@@ -210,7 +210,7 @@ fn check_figures(record: &FinishedRun, original: &Session) {
     }
     assert_eq!(figures.stale, stale.len());
     assert_eq!(figures.before.stale, stale.iter().filter(|time| **time < figures.before.until).count());
-    assert!(stale.is_empty() || clients.violation().is_some(), "the linearizability check disagrees");
+    assert!(stale.is_empty() || clients.violation.is_some(), "the linearizability check disagrees");
 
     if record.requests[0].command.starts_with('x') {
         assert_eq!(figures.unanswered, 116 - confirmed.len());

@@ -42,7 +42,7 @@ pub(super) fn refine(description: &mut StepDescription, before: &Raft) {
     refine_only_voter(description);
 
     // The only message that starts an election by this rule is the deciding pre-vote.
-    if description.step.message().is_some()
+    if description.step.message.is_some()
         && let Some(election) = description.action_mut(&ELECTION_TIMEOUT)
     {
         election.set_answer("rule.because.raft.election-timeout-prevote");
@@ -77,7 +77,7 @@ fn refine_only_voter(description: &mut StepDescription) {
 
 /// A pre-vote that is denied is counted by the same rule as one that is granted.
 fn refine_denied_prevote(description: &mut StepDescription) {
-    if description.step.message().is_some_and(is_rejection)
+    if description.step.message.as_deref().is_some_and(is_rejection)
         && let Some(count) = description.actions.iter_mut().find(|action| action.follows(&TOO_FEW_WOULD_VOTE))
     {
         count.set_outcome("rule.raft.too-few-would-vote.denied");
@@ -150,7 +150,7 @@ pub(super) fn add_context(description: &mut StepDescription, context: &StepConte
 /// Says why a vote does not count for a node that crashed as a candidate.
 fn explain_vote_after_crash(description: &mut StepDescription, context: &StepContext<'_>) {
     let Some(ignored) = description.action_mut(&NOT_CANDIDATE) else { return };
-    let Some(vote) = context.step.message().filter(|reply| !is_rejection(*reply)) else { return };
+    let Some(vote) = context.step.message.as_deref().filter(|reply| !is_rejection(*reply)) else { return };
 
     // A node that has won needs no search for a crash.
     if matches!(ignored.cause, Detail::Usual)
@@ -261,8 +261,7 @@ fn summarize_election(count: &Statement, context: &StepContext<'_>) -> Option<St
     let refusers: NodeSet = refusals.iter().map(|message| message.from()).collect();
     let supporters = nodes_where(candidate.votes_granted, |voter| voter != node.id);
 
-    let wording =
-        UiText { key: "rule.raft.votes-missing".into(), arguments: count.wording.arguments.clone() };
+    let wording = UiText::new("rule.raft.votes-missing", count.wording.arguments.clone());
     let mut summary = Statement::new(wording, count.weight);
     summary.rule = count.rule;
     summary.occurrences.clone_from(&count.occurrences);

@@ -190,7 +190,7 @@ pub(super) fn add_context(description: &mut StepDescription, context: &StepConte
 
 /// Notes up to which index a follower had confirmed the log before its rejection arrived.
 fn refine_retry(description: &mut StepDescription, leader: &Raft) {
-    if let Some(follower) = description.step.message().map(AnyEnvelope::from)
+    if let Some(follower) = description.step.message.as_deref().map(AnyEnvelope::from)
         && let Some(retry) = description.action_mut(&BACK_UP)
     {
         retry.set("match", leader.match_index.get(follower));
@@ -200,7 +200,7 @@ fn refine_retry(description: &mut StepDescription, leader: &Raft) {
 /// Says so if a leader backs up over an entry that the follower has confirmed.
 fn explain_outdated_rejection(description: &mut StepDescription, context: &StepContext<'_>) {
     let Some((leader, _)) = StepDescription::states::<Raft>(context.step) else { return };
-    let Some(follower) = context.step.message().map(AnyEnvelope::from) else { return };
+    let Some(follower) = context.step.message.as_deref().map(AnyEnvelope::from) else { return };
     let Some(retry) = description.action_mut(&BACK_UP) else { return };
 
     // A follower that has lost its disk rejects what it once confirmed, and means it.

@@ -1,7 +1,7 @@
 //! The wordings of Raft's reads: whom a leader asks, and what keeps it from answering by its lease.
 
 use crate::account::{StepContext, StepDescription};
-use crate::model::Event;
+use crate::model::{Event, ReadMode};
 use crate::protocol::raft::rules::READ_ASKS;
 use crate::protocol::raft::{LEASE, Raft};
 
@@ -14,7 +14,7 @@ pub(super) fn refine(description: &mut StepDescription) {
 
 /// Says why a lease read falls back to a round of heartbeats.
 pub(super) fn explain_unused_lease(description: &mut StepDescription, context: &StepContext<'_>) {
-    let Event::Read(_, _, "lease") = context.step.event else { return };
+    let Event::Read(_, _, ReadMode::Lease) = context.step.event else { return };
     let Some((leader, _)) = StepDescription::states::<Raft>(context.step) else { return };
     let Some(fallback) = description.action_mut(&READ_ASKS) else { return };
 

@@ -83,7 +83,7 @@ pub(super) struct Game<'a> {
 impl<'a> Game<'a> {
     pub fn new(lesson: &'a Lesson, task_index: usize, playthrough: &Playthrough) -> Game<'a> {
         let task = &lesson.tasks[task_index];
-        let played = &playthrough.played_tasks()[task_index];
+        let played = &playthrough.played_tasks[task_index];
         let begin = played.begin.moment;
         let run = playthrough.run.copy_until(begin);
         let start = run.cluster().fork();
@@ -215,7 +215,7 @@ impl Run<'_> {
     fn deliver_among(&mut self, group: NodeSet) -> Flow {
         for _ in 0..MAX_DELIVERIES {
             let flights = self.sim.messages_in_flight();
-            let messages = flights.iter().map(|flight| flight.message());
+            let messages = flights.iter().map(|flight| &*flight.message);
             let inside =
                 messages.filter(|message| group.contains(message.from()) && group.contains(message.to()));
             let oldest = inside

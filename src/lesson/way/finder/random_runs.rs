@@ -80,8 +80,8 @@ fn random_majority(member: NodeId, sim: &dyn Simulation, rng: &mut Rng) -> NodeS
 fn deliver_within(nodes: NodeSet, earlier: &[Event], trial: &mut Trial<'_>) {
     for _ in 0..MAX_DELIVERIES {
         let flights = trial.sim.messages_in_flight();
-        let within = flights.iter().filter(|flight| nodes.contains(flight.message().to()));
-        let mut deliveries = within.map(|flight| Event::Deliver(flight.message().id()));
+        let within = flights.iter().filter(|flight| nodes.contains(flight.message.to()));
+        let mut deliveries = within.map(|flight| Event::Deliver(flight.message.id()));
         match deliveries.find(|event| !earlier.contains(event) && trial.sim.check(event).is_ok()) {
             Some(event) if trial.outcome == Outcome::Open => trial.apply(event, trial.sim.time()),
             _ => return,

@@ -120,7 +120,7 @@ impl Finder<'_> {
         }
         actions.extend(nodes().map(|node| vec![Event::Request(node, request(node))]));
         actions.extend(nodes().map(|node| vec![Event::Crash(node), Event::Restart(node)]));
-        actions.push(facts.messages.iter().map(|flight| Event::Drop(flight.message().id())).collect());
+        actions.push(facts.messages.iter().map(|flight| Event::Drop(flight.message.id())).collect());
         actions
     }
 

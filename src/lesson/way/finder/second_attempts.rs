@@ -34,14 +34,14 @@ struct Route {
 
 impl Route {
     fn of(flight: &AnyInFlight) -> Route {
-        let message = flight.message();
-        Route { from: message.from(), to: message.to(), kind: message.kind().script_name() }
+        let message = &*flight.message;
+        Route { from: message.from(), to: message.to(), kind: message.kind().script_name }
     }
 
     /// The messages in flight on this route, the newest first.
     fn messages(self, flights: &[AnyInFlight]) -> Vec<MessageId> {
         let on_route = flights.iter().rev().filter(|flight| Route::of(flight) == self);
-        on_route.map(|flight| flight.message().id()).collect()
+        on_route.map(|flight| flight.message.id()).collect()
     }
 }
 
@@ -173,8 +173,8 @@ impl Finder<'_> {
 /// Delivers the messages that are in flight now, except those to one node.
 fn deliver_phase_without(left_out: NodeId, trial: &mut Trial<'_>) {
     for flight in trial.sim.messages_in_flight() {
-        if flight.message().to() != left_out {
-            trial.apply(Event::Deliver(flight.message().id()), trial.sim.time());
+        if flight.message.to() != left_out {
+            trial.apply(Event::Deliver(flight.message.id()), trial.sim.time());
         }
     }
 }
@@ -186,7 +186,7 @@ fn entry_points(plan: &[PlannedMove]) -> impl Iterator<Item = usize> {
 }
 
 fn planned_delivery(id: MessageId, flights: &[AnyInFlight]) -> Option<PlannedMove> {
-    let route = Route::of(flights.iter().find(|flight| flight.message().id() == id)?);
+    let route = Route::of(flights.iter().find(|flight| flight.message.id() == id)?);
     let newer = route.messages(flights).iter().position(|other| *other == id)?;
     Some(PlannedMove::Deliver { route, newer })
 }

@@ -30,7 +30,7 @@ fn overlap(slot: u64, facts: &Facts) -> Option<Observation> {
         return None;
     }
 
-    let choices = chosen_values(records_by_slot(facts.safety()).get(slot)?, facts);
+    let choices = chosen_values(records_by_slot(&facts.safety).get(slot)?, facts);
     let choice = choices.first().filter(|choice| choice.ballot < proposer.ballot)?;
     let in_both = proposer.promises.intersection(choice.acceptors);
     let has_overlap = proposer.promises.len() >= facts.config.quorum() && facts.assumptions_hold();
@@ -56,7 +56,7 @@ fn unknown_choice(slot: u64, facts: &Facts) -> Option<Observation> {
         return None;
     }
 
-    let chosen = records_by_slot(facts.safety()).get(slot)?.chosen.first()?;
+    let chosen = records_by_slot(&facts.safety).get(slot)?.chosen.first()?;
     let holders = servers_where(facts, |server| {
         server.disk.accepted.get(&slot).is_some_and(|(_, value)| value == chosen)
     });

@@ -6,7 +6,7 @@
 
 use super::safety_history::paxos_record;
 use crate::model::{
-    AnyInFlight, Ballot, Datum, Facts, GrantKind, MessageKind, NodeFacts, NodeSet, UiText, VoteCollection,
+    AnyInFlight, Ballot, Counted, Datum, Facts, GrantKind, MessageKind, NodeFacts, NodeSet, VoteCollection,
     VoteStatus,
 };
 use crate::protocol::paxos::message::{ACCEPTED, PREPARE, PROMISE, PROPOSE};
@@ -25,7 +25,7 @@ fn pending_request(paxos: &Paxos, facts: &Facts) -> Option<(&'static GrantKind, 
     let proposer = paxos.proposer.as_ref()?;
     match proposer.phase {
         Phase::Prepare => Some((&PROMISE_GRANT, paxos.promises)),
-        Phase::Propose => Some((&ACCEPT_GRANT, paxos_record(facts.safety()).acceptors_of(proposer.ballot))),
+        Phase::Propose => Some((&ACCEPT_GRANT, paxos_record(&facts.safety).acceptors_of(proposer.ballot))),
         Phase::Done => None,
     }
 }
@@ -51,11 +51,11 @@ pub fn vote_collection(node: &NodeFacts, facts: &Facts) -> Option<VoteCollection
 
     let (request, question) = match phase {
         Phase::Prepare => {
-            let question = UiText::plain("meter.promises").with("what", *ballot);
+            let question = (Counted::Promises, Datum::from(*ballot));
             (BallotRequest::new(&PROMISE_GRANT, *ballot, paxos.promises), question)
         }
         Phase::Propose => {
-            let question = UiText::plain("meter.accepted").with("what", format!("{ballot}:{value}"));
+            let question = (Counted::Acceptances, Datum::from(format!("{ballot}:{value}")));
             (BallotRequest::new(&ACCEPT_GRANT, *ballot, paxos.acceptances()), question)
         }
         Phase::Done => return None,
@@ -97,7 +97,7 @@ impl BallotRequest {
     pub(crate) fn vote_collection(
         &self,
         proposer: &NodeFacts,
-        question: UiText,
+        question: (Counted, Datum),
         promised: fn(&NodeFacts) -> Option<Ballot>,
         facts: &Facts,
     ) -> VoteCollection {

@@ -83,7 +83,7 @@ fn proposers(facts: &Facts) -> impl Iterator<Item = (&Paxos, &Proposer)> {
 
 /// Whether a proposer has sent its value. One that learns the decision in phase 1 is done without having done so.
 fn has_proposed(proposer: &Proposer, facts: &Facts) -> bool {
-    let issued = paxos_record(facts.safety()).proposed.get(proposer.ballot.to_key());
+    let issued = paxos_record(&facts.safety).proposed.get(proposer.ballot.to_key());
     proposer.phase != Phase::Prepare && issued.is_some_and(|values| values.contains(&proposer.value))
 }
 
@@ -100,7 +100,7 @@ fn picked_at(proposer: &Proposer) -> EarlierEvent {
 
 /// The values that an active proposer wants or has adopted, and that are not chosen.
 fn unchosen_values(facts: &Facts) -> Vec<Vec<Datum>> {
-    let chosen = &paxos_record(facts.safety()).chosen;
+    let chosen = &paxos_record(&facts.safety).chosen;
     let active = proposers(facts).filter(|(_, proposer)| proposer.phase != Phase::Done);
     let values = active.flat_map(|(_, proposer)| [&proposer.client_value, &proposer.value]);
     let open: BTreeSet<&Command> = values.filter(|value| !chosen.contains(*value)).collect();
@@ -109,7 +109,7 @@ fn unchosen_values(facts: &Facts) -> Vec<Vec<Datum>> {
 
 /// The acceptors that accepted a value in a ballot below this one.
 fn earlier_acceptors(value: &Command, ballot: Ballot, facts: &Facts) -> NodeSet {
-    let acceptances = acceptances_by_ballot(paxos_record(facts.safety()), value);
+    let acceptances = acceptances_by_ballot(paxos_record(&facts.safety), value);
     let earlier = acceptances.into_iter().filter(|(other, _)| *other < ballot);
     earlier.flat_map(|(_, voters)| voters.iter()).collect()
 }
@@ -119,7 +119,7 @@ fn earlier_acceptors(value: &Command, ballot: Ballot, facts: &Facts) -> NodeSet 
 fn values_passed_over(facts: &Facts) -> Vec<Vec<Datum>> {
     let mut open = Vec::new();
     for (_, proposer) in proposers(facts).filter(|(_, proposer)| has_proposed(proposer, facts)) {
-        for value in facts.safety().requested() {
+        for value in facts.safety.requested() {
             let is_client_value = value == proposer.client_value;
             let was_an_option =
                 is_client_value || !earlier_acceptors(&value, proposer.ballot, facts).is_empty();
@@ -196,7 +196,7 @@ fn chosen_at(value: &Command) -> EarlierEvent {
 /// Why a value is not chosen: another one is, no node proposes it, or too few have accepted it in one ballot.
 fn why_not_choose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
     let [Datum::Text(value)] = arguments else { return Vec::new() };
-    let chosen = &paxos_record(facts.safety()).chosen;
+    let chosen = &paxos_record(&facts.safety).chosen;
     if chosen.contains(value) {
         return vec![Obstacle::TextAtEvent(
             UiText::plain("why-not.did-choose").with("value", value),
@@ -227,7 +227,7 @@ fn why_not_choose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
 /// How far a value has come: in the ballot with the most acceptors, and in each higher ballot of a proposer that supports
 /// it. Each of these attempts is counted, but only the last one is explained in detail.
 fn shortfall(value: &Command, facts: &Facts) -> BallotObstacles {
-    let ballots = paxos_record(facts.safety());
+    let ballots = paxos_record(&facts.safety);
     let best_ballot = ballots.leading_proposal(Some(value)).map(|(ballot, ..)| ballot);
     let later_proposers: Vec<(&Paxos, &Proposer)> = proposers(facts)
         .filter(|(_, proposer)| Some(proposer.ballot) > best_ballot && supports(proposer, value))
@@ -276,7 +276,7 @@ fn shortfall_of_proposer(
             ..BallotObstacles::default()
         };
     }
-    BallotObstacles::of_acceptances(paxos_record(facts.safety()), value, proposer.ballot, None, facts)
+    BallotObstacles::of_acceptances(paxos_record(&facts.safety), value, proposer.ballot, None, facts)
 }
 
 /// Says that no proposer supports a value, and when its client was left without a reply, as happens in a crash.
@@ -302,7 +302,7 @@ fn trial_of_choice(value: &Command, facts: &Facts) -> Option<Obstacle> {
     let contact = match proposers(facts).find(|(_, proposer)| supports(proposer, value)) {
         Some((_, proposer)) => proposer.ballot.proposer,
         None => {
-            let (_, _, voters) = paxos_record(facts.safety()).leading_proposal(Some(value))?;
+            let (_, _, voters) = paxos_record(&facts.safety).leading_proposal(Some(value))?;
             voters.iter().next()?
         }
     };
@@ -322,7 +322,7 @@ fn choice_goal(key: &'static str, wanted: Command, is_reached: fn(&Command, &Com
 
 /// The running nodes that do not know of a chosen value.
 fn undecided_nodes(facts: &Facts) -> Vec<Vec<Datum>> {
-    if paxos_record(facts.safety()).chosen.is_empty() {
+    if paxos_record(&facts.safety).chosen.is_empty() {
         return Vec::new();
     }
     let open = facts.nodes.iter().filter(|node| node.up && node.state_as::<Paxos>().decided.is_none());
@@ -347,7 +347,7 @@ fn why_not_decide(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
         ];
     }
 
-    let Some(value) = paxos_record(facts.safety()).chosen.first() else {
+    let Some(value) = paxos_record(&facts.safety).chosen.first() else {
         let mut obstacles = vec![Obstacle::Text(UiText::plain("why-not.nothing-chosen").with("node", node))];
         if let Some(value) = most_promising_value(facts) {
             obstacles.extend([Obstacle::OtherQuestion(&CHOSEN, vec![value.into()]), trial_of_decision(node)]);
@@ -387,7 +387,7 @@ fn trial_of_decision(node: NodeId) -> Obstacle {
 
 /// The value with the most acceptors in one ballot, or else one that a proposer wants.
 fn most_promising_value(facts: &Facts) -> Option<Command> {
-    match paxos_record(facts.safety()).leading_proposal(None) {
+    match paxos_record(&facts.safety).leading_proposal(None) {
         Some((_, value, _)) => Some(value),
         None => proposers(facts).next().map(|(_, proposer)| proposer.client_value.clone()),
     }
@@ -395,7 +395,7 @@ fn most_promising_value(facts: &Facts) -> Option<Command> {
 
 /// Why news of a chosen value has not reached a node. Its proposer counts acceptances, and tells the others.
 fn why_not_informed(node: NodeId, value: &Command, facts: &Facts) -> Vec<Obstacle> {
-    let Some((ballot, _, voters)) = paxos_record(facts.safety()).leading_proposal(Some(value)) else {
+    let Some((ballot, _, voters)) = paxos_record(&facts.safety).leading_proposal(Some(value)) else {
         return Vec::new();
     };
     if node == ballot.proposer {

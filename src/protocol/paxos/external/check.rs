@@ -96,7 +96,7 @@ impl StepCheck<'_> {
     /// its ballot at any time (§2.2), it also may after a refusal or another client's request.
     fn may_start_ballot(&self, built_in: &Proposer) -> bool {
         let starts_ballot = !self.before.is_current_ballot(built_in.ballot);
-        let has_cause = self.request.is_some() || matches!(self.received, Some(Message::Refuse(..)));
+        let has_cause = self.request.is_some() || matches!(self.received, Some(Message::Refuse { .. }));
         starts_ballot || (has_cause && built_in.phase != Phase::Done)
     }
 
@@ -123,7 +123,7 @@ impl StepCheck<'_> {
     /// Whether the program must send a message that the built-in node sends.
     fn is_required(&self, to: NodeId, message: &Message, out: &Out) -> bool {
         match message {
-            Message::Refuse(..) => false,
+            Message::Refuse { .. } => false,
             // The paper promises only higher ballots, so a repeated Prepare needs no reply.
             Message::Promise(ballot, _) => self.before.disk.promised != Some(*ballot),
             // The acceptors that have promised may be the only ones that are up.
@@ -172,7 +172,7 @@ fn justifies(node: &Paxos, message: &Message) -> bool {
         }),
         Message::Accepted(ballot, value) => node.disk.accepted == Some((*ballot, value.clone())),
         Message::Decide(_, value) => node.decided.as_ref() == Some(value),
-        Message::Refuse(..) => true,
+        Message::Refuse { .. } => true,
     }
 }
 

@@ -10,7 +10,7 @@
 
 use crate::model::why_not::MessagePredicate;
 use crate::model::{
-    AnyEnvelope, AnyInFlight, Datum, Facts, GrantKind, NodeFacts, NodeId, UiText, VoteCollection, VoteStatus,
+    AnyEnvelope, AnyInFlight, Counted, Datum, Facts, GrantKind, NodeFacts, NodeId, VoteCollection, VoteStatus,
 };
 use crate::protocol::raft::message::{APPEND, APPEND_REPLY, PREVOTE, PREVOTE_REPLY, VOTE, VOTE_REPLY};
 use crate::protocol::raft::{Raft, Role};
@@ -18,8 +18,7 @@ use crate::protocol::raft::{Raft, Role};
 /// A request that one server sends to all others, with the functions that tell how far it has come.
 pub(crate) struct GrantRequest {
     pub(super) grant: GrantKind,
-    /// The catalog key of the poll's title.
-    question: &'static str,
+    counted: Counted,
     /// The term or the log index that a server is asking about, or `None` if it is not asking.
     subject: fn(asker: &Raft) -> Option<u64>,
     /// Whether the asker knows that a voter has granted its request.
@@ -40,7 +39,7 @@ pub(crate) static PREVOTES: GrantRequest = GrantRequest {
         reply_kind: &PREVOTE_REPLY,
         granted_field: "vote_granted",
     },
-    question: "meter.prevotes",
+    counted: Counted::PreVotes,
     subject: |asker| if asker.is_prevoting() { Some(asker.term() + 1) } else { None },
     is_granted_by: |asker, voter| asker.extensions.prevotes.contains(voter),
     is_current: |asker, message| message.field("question") == Some(asker.disk.prevote_seq.into()),
@@ -56,7 +55,7 @@ pub(crate) static VOTES: GrantRequest = GrantRequest {
         reply_kind: &VOTE_REPLY,
         granted_field: "vote_granted",
     },
-    question: "meter.votes",
+    counted: Counted::Votes,
     subject: |asker| if asker.role == Role::Candidate { Some(asker.term()) } else { None },
     is_granted_by: |asker, voter| asker.votes_granted.contains(voter),
     is_current: is_of_current_term,
@@ -72,7 +71,7 @@ pub(crate) static APPENDS: GrantRequest = GrantRequest {
         reply_kind: &APPEND_REPLY,
         granted_field: "success",
     },
-    question: "meter.entry",
+    counted: Counted::EntryCopies,
     subject: |asker| if asker.role == Role::Leader { Some(asker.last_index()) } else { None },
     is_granted_by: |asker, voter| voter == asker.id || asker.match_index.get(voter) >= asker.last_index(),
     is_current: is_of_current_term,
@@ -165,7 +164,7 @@ pub fn vote_collection(node: &NodeFacts, facts: &Facts) -> Option<VoteCollection
     }
 
     let members = &asker.extensions.members;
-    let question = UiText::plain(request.question).with("what", subject);
+    let question = (request.counted, subject.into());
     let collection =
         VoteCollection::new(node, question, facts, |voter| request.answer(voter.state_as(), asker, facts));
     let mut collection = collection.with_voters(members.voters);

@@ -59,7 +59,7 @@ fn describe_differing(committed: Configuration, facts: &Facts, world: &World) ->
 
 /// How many entries at the start of a server's log are committed, whether or not the server knows it.
 fn committed_prefix(raft: &Raft, facts: &Facts) -> u64 {
-    committed_log(facts.safety()).common_prefix_len(&raft.disk.log)
+    committed_log(&facts.safety).common_prefix_len(&raft.disk.log)
 }
 
 /// Lists the voters, the learners and the remaining nodes, and the two halves of a joint configuration.
@@ -77,7 +77,7 @@ fn describe_committed(configuration: Configuration, facts: &Facts) -> Vec<UiText
         }
     }
     if let Some(joint) = joint {
-        sentences.push(UiText { key: "show.joint".into(), arguments: joint.name_arguments().into() });
+        sentences.push(UiText::new("show.joint", joint.name_arguments().into()));
     }
     sentences
 }

@@ -159,7 +159,7 @@ impl Traffic {
     fn between(follower: &Raft, leader: &Raft, facts: &Facts) -> Traffic {
         let mut traffic = Traffic::default();
         for flight in &facts.messages {
-            let message = flight.message();
+            let message = &*flight.message;
             let is_to_leader = message.from() == follower.id && message.to() == leader.id;
             let is_to_follower = message.from() == leader.id && message.to() == follower.id;
             if is_to_leader || is_to_follower {
@@ -171,7 +171,7 @@ impl Traffic {
 
     /// Notes a message between the two, if it is of the leader's term and carries entries or answers them.
     fn add(&mut self, flight: &AnyInFlight, leader: &Raft) {
-        let message = flight.message();
+        let message = &*flight.message;
         let fields = message.fields();
         if field(&fields, "term") != Some(&leader.term().into()) {
             return;

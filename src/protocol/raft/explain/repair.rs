@@ -117,7 +117,7 @@ impl Repair {
         let matched = leader.match_index.get(follower);
 
         let phase = if !has_passed_since {
-            let is_in_flight = facts.messages.iter().any(|flight| flight.message().id() == reply.id());
+            let is_in_flight = facts.messages.iter().any(|flight| flight.message.id() == reply.id());
             if is_in_flight || next_index > failed_index { Phase::Rejected } else { Phase::BackedUp }
         } else if next_index <= failed_index {
             // matchIndex cannot tell, because it still has its old value if the follower has lost its disk.

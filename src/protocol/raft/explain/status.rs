@@ -48,7 +48,7 @@ pub(crate) fn can_still_win(candidate: &Raft, facts: &Facts) -> bool {
     let may_grant = |voter: &Raft| {
         let has_better_log = voter.term() == candidate.term() && voter.has_newer_log_than(&request);
         let is_asked =
-            facts.messages.iter().any(|flight| tally.messages.is_request(flight.message(), voter.id));
+            facts.messages.iter().any(|flight| tally.messages.is_request(&*flight.message, voter.id));
         is_asked && !has_better_log && !cannot_vote_for(candidate, voter)
     };
 

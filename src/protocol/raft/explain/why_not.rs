@@ -118,7 +118,7 @@ pub(crate) fn reachable_voters(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
 /// pass it on, or if no server is up.
 fn configuration_matters(raft: &Raft, facts: &Facts) -> bool {
     let is_up = facts.nodes[raft.id.index()].up;
-    let is_sending = facts.messages.iter().any(|flight| flight.message().from() == raft.id);
+    let is_sending = facts.messages.iter().any(|flight| flight.message.from() == raft.id);
     is_up || is_sending || running(facts).next().is_none()
 }
 

@@ -125,7 +125,7 @@ impl Raft {
 
         let reason = out.because(&rules::OUTSIDE_CANDIDATE).with_new_value("members", voters, &MEMBERS);
         reason.with("term", request.term).reading_new(LOG.last_and_next_item(self.last_index()));
-        out.send(from, Message::LeaseReply(self.term(), request.term));
+        out.send(from, Message::VoteDisregarded { term: self.term(), candidate_term: request.term });
         true
     }
 }

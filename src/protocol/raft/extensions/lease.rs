@@ -78,7 +78,7 @@ impl Raft {
         }
 
         out.because(&rules::LEASE_HOLDS).reading_new(&ROLE).reading_new(&LEASE_ACTIVE);
-        out.send(from, Message::LeaseReply(self.term(), request.term));
+        out.send(from, Message::VoteDisregarded { term: self.term(), candidate_term: request.term });
         true
     }
 }

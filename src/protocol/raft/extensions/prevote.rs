@@ -65,7 +65,7 @@ impl Raft {
             reason.with("last_index", request.last_log_index).with("last_term", request.last_log_term);
         }
 
-        out.send(from, Message::PrevoteReply(term, would_vote, seq));
+        out.send(from, Message::PrevoteReply { term, vote_granted: would_vote, number: seq });
     }
 
     /// Counts a pre-vote. The voter's term may be lower than this node's, because PreVote does not change terms.

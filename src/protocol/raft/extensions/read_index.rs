@@ -10,13 +10,14 @@
 
 use super::client_sessions::NO_SERIAL;
 use crate::model::config::RunFormat;
-use crate::model::{Command, ReadResult, Rule, Ticket};
+use crate::model::{Command, ReadMode, ReadResult, Rule, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE, STORE};
 use crate::protocol::raft::{Out, Raft, Role, rules};
 
 /// The read modes; the first is the default.
-pub const MODES: &[&str] = &["index", "local", "leader", "log", "lease"];
+pub const MODES: &[ReadMode] =
+    &[ReadMode::Index, ReadMode::Local, ReadMode::Leader, ReadMode::Log, ReadMode::Lease];
 
 /// The round of a read through the log, which needs no round. Real rounds are numbered from 1.
 const NO_ROUND: u64 = 0;
@@ -47,21 +48,22 @@ impl PendingRead {
 
 impl Raft {
     /// A client reads a key in one of the [`MODES`].
-    pub(crate) fn handle_read(&mut self, key: Command, mode: &str, request: u64, out: &mut Out) {
-        if mode != "local" && self.role != Role::Leader {
+    pub(crate) fn handle_read(&mut self, key: Command, mode: ReadMode, request: u64, out: &mut Out) {
+        if mode != ReadMode::Local && self.role != Role::Leader {
             return self.redirect_to_leader(key, out);
         }
-        if mode != "local" && self.rejects_during_transfer(&key, out) {
+        if mode != ReadMode::Local && self.rejects_during_transfer(&key, out) {
             return;
         }
 
         out.accept_request(Ticket::default());
         match mode {
-            "local" | "leader" => self.answer(&rules::READ_AT_ONCE, key, request, out),
-            "lease" if self.has_lease(&out.world) => self.answer(&rules::READ_BY_LEASE, key, request, out),
-            "log" => self.read_through_log(key, request, out),
-            // The mode `index`, or `lease` without a valid lease.
-            _ => self.read_with_index(key, request, out),
+            ReadMode::Local | ReadMode::Leader => self.answer(&rules::READ_AT_ONCE, key, request, out),
+            ReadMode::Lease if self.has_lease(&out.world) => {
+                self.answer(&rules::READ_BY_LEASE, key, request, out)
+            }
+            ReadMode::Log => self.read_through_log(key, request, out),
+            ReadMode::Index | ReadMode::Lease => self.read_with_index(key, request, out),
         }
     }
 

@@ -50,7 +50,7 @@ fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
     }
 
     let facts = fates.facts;
-    let committed = committed_log(facts.safety());
+    let committed = committed_log(&facts.safety);
     for log in rafts(facts).map(|raft| &raft.disk.log) {
         let index = log.last_index();
         if committed.common_prefix_len(log) == index {

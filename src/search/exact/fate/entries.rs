@@ -42,7 +42,7 @@ impl<'a> EntryFates<'a> {
     /// The fate of the attempt whose entry has the term and index in `ticket`.
     pub fn of_write(&self, request: &Request, ticket: Ticket) -> Option<Fate> {
         let attempt = Request { ticket, ..request.clone() };
-        let history = self.facts.safety();
+        let history = &self.facts.safety;
         let is_replicated = self.is_predictable && has_request(committed_log(history), request, ticket);
         if is_replicated || self.facts.profile.was_executed(&attempt, history) {
             return Some(Fate::Committed);
@@ -60,7 +60,7 @@ impl<'a> EntryFates<'a> {
     /// The first index from which no entry of a node's log can ever commit.
     pub fn doomed_from(&self, node: NodeId) -> Option<u64> {
         let log = &self.facts.node(node)?.state_as::<Raft>().disk.log;
-        let first_uncommitted = log.common_prefix_len(committed_log(self.facts.safety())) + 1;
+        let first_uncommitted = log.common_prefix_len(committed_log(&self.facts.safety)) + 1;
         if first_uncommitted > log.last_index() || !self.is_doomed(log, log.last_index()) {
             return None;
         }
@@ -94,7 +94,7 @@ impl<'a> EntryFates<'a> {
 
         // Every future leader has the committed entries, and after them only entries of their last term or a later one.
         // So an entry with a lower index or term commits only if it is among them.
-        let committed = committed_log(facts.safety());
+        let committed = committed_log(&facts.safety);
         if entry.index <= committed.last_index() || entry.epoch < committed.last_term() {
             return Some(contains(committed, entry));
         }
@@ -137,7 +137,7 @@ fn has_request(log: &Log, request: &Request, entry: Ticket) -> bool {
 
 /// Like [`has_request`], for the log of a node of either protocol.
 pub(super) fn node_has_request(node: &NodeFacts, request: &Request, entry: Ticket) -> bool {
-    match node.any_state().downcast_ref::<Passive>() {
+    match node.state.downcast_ref::<Passive>() {
         Some(server) => has_request(server.writes(), request, entry),
         None => has_request(&node.state_as::<Raft>().disk.log, request, entry),
     }
@@ -163,7 +163,7 @@ pub(super) fn after_confirmation(facts: &Facts, request: &Request, entry: Ticket
 
 /// Whether a message may still bring an entry to a node.
 fn is_in_flight(facts: &Facts, request: &Request, entry: Ticket) -> bool {
-    facts.messages.iter().any(|flight| carries_entry(flight.message(), request, entry))
+    facts.messages.iter().any(|flight| carries_entry(&*flight.message, request, entry))
 }
 
 fn carries_entry(message: &dyn AnyEnvelope, request: &Request, entry: Ticket) -> bool {
@@ -185,6 +185,6 @@ pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) ->
     }
 
     // A primary that confirms a write commits all before it.
-    let is_committed = contains(&raft_record(facts.safety()).longest_applied, attempt.ticket);
+    let is_committed = contains(&raft_record(&facts.safety).longest_applied, attempt.ticket);
     Some(if is_committed { Fate::Committed } else { Fate::HeldBy(primary.id) })
 }

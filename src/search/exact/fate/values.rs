@@ -70,11 +70,11 @@ pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<Fate> {
     let confirmed = reply.command();
     let values: Vec<Option<Command>> = match reply.log_index() {
         None => {
-            let ballots = paxos_record(facts.safety());
+            let ballots = paxos_record(&facts.safety);
             ballots.chosen.union(&ballots.decided).cloned().map(Some).collect()
         }
         Some(slot) => {
-            let ballots = multi_paxos::guarantees::records_by_slot(facts.safety()).get(slot)?;
+            let ballots = multi_paxos::guarantees::records_by_slot(&facts.safety).get(slot)?;
             ballots.chosen.union(&ballots.decided).cloned().map(value_of).collect()
         }
     };
@@ -113,7 +113,7 @@ fn is_only_request_for(command: &Command, facts: &Facts) -> bool {
 
 /// The slots without a chosen value in which this value has been accepted, or may have been proposed.
 fn open_slots_with(facts: &Facts, value: &SlotValue) -> BTreeSet<u64> {
-    let history = multi_paxos::guarantees::records_by_slot(facts.safety());
+    let history = multi_paxos::guarantees::records_by_slot(&facts.safety);
     let mut slots = BTreeSet::new();
 
     // The history counts and not just the acceptors, because a promise in flight may report an overwritten value.
@@ -160,7 +160,7 @@ fn proposals_of<'a>(
     facts: &'a Facts,
 ) -> impl Iterator<Item = &'a dyn AnyEnvelope> {
     let wanted = command.cloned();
-    facts.messages.iter().map(|flight| flight.message()).filter(move |message| {
+    facts.messages.iter().map(|flight| &*flight.message).filter(move |message| {
         *message.kind() == PROPOSE && message.field("value").and_then(value_of) == wanted
     })
 }

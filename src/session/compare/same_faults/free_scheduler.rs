@@ -38,9 +38,9 @@ impl FreeScheduler {
         }
         let facts = twin.facts();
         let is_fast = |flight: &&AnyInFlight| {
-            facts.slow_links.iter().all(|(link, _)| *link != link_of(flight.message()))
+            facts.slow_links.iter().all(|(link, _)| *link != link_of(&*flight.message))
         };
-        in_transit(&facts).find(is_fast).map(|flight| arrival_of(flight.message(), twin, &facts))
+        in_transit(&facts).find(is_fast).map(|flight| arrival_of(&*flight.message, twin, &facts))
     }
 
     /// Runs the twin ahead until a condition holds, or the clock's allowance is used up.
@@ -63,7 +63,7 @@ impl FreeScheduler {
 /// The messages that are neither held nor waiting for a paused node, the oldest first.
 pub(super) fn in_transit(facts: &Facts) -> impl Iterator<Item = &AnyInFlight> {
     let paused = facts.paused();
-    facts.messages.iter().filter(move |flight| !flight.held && !paused.contains(flight.message().to()))
+    facts.messages.iter().filter(move |flight| !flight.held && !paused.contains(flight.message.to()))
 }
 
 /// The delivery of a message, or its loss.

@@ -27,7 +27,7 @@ impl RemainingWork {
 
 /// Whether a node will neither time out nor learn anything from a heartbeat.
 fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
-    let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat());
+    let sends_heartbeats = |node: &NodeFacts| node.timers.iter().any(|(timer, _)| timer.is_heartbeat);
 
     let mut is_timer_reset = false;
     for leader in facts.leaders().filter(|leader| sends_heartbeats(leader) && !leader.paused) {
@@ -44,7 +44,7 @@ fn is_steady(node: &NodeFacts, facts: &Facts) -> bool {
             is_timer_reset = true;
         }
     }
-    is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat())
+    is_timer_reset || node.timers.iter().all(|(timer, _)| timer.is_heartbeat)
 }
 
 /// Whether the next heartbeat changes a node, or is rejected by it.

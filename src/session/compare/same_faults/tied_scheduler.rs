@@ -77,7 +77,7 @@ impl TiedScheduler<'_> {
     /// arrive sooner, or their replies would win races that Raft's reply loses.
     fn travels_with_partner(&self, message: &dyn AnyEnvelope, facts: &Facts) -> bool {
         let link = link_of(message);
-        let mut on_link = in_transit(facts).map(|flight| flight.message()).filter(|it| link_of(*it) == link);
+        let mut on_link = in_transit(facts).map(|flight| &*flight.message).filter(|it| link_of(*it) == link);
         !self.ties.is_slow(link)
             && message.field("slot").is_some()
             && on_link.any(|other| other.kind() == message.kind() && self.ties.contains(other.id()))
@@ -87,7 +87,7 @@ impl TiedScheduler<'_> {
         let mut tied_links = Vec::new();
         let mut arrivals = Vec::new();
         for flight in in_transit(facts) {
-            let message = flight.message();
+            let message = &*flight.message;
             let is_behind_tied = if self.has_slow_links {
                 tied_links.contains(&link_of(message))
             } else {

@@ -8,7 +8,7 @@
 use super::roles::NodeMapping;
 use super::{Origin, apply};
 use crate::history::History;
-use crate::model::{AnyEnvelope, AnyInFlight, Event, MessageAction, MessageId, NodeId};
+use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, NodeId};
 use crate::protocol::news::{is_rejection, is_reply};
 use crate::sim::{Refusal, Simulation, Step};
 
@@ -57,7 +57,8 @@ impl TiedMessages {
         twin_step: impl Fn(u64) -> u64,
     ) {
         let flights = main.messages_in_flight();
-        let mut messages: Vec<_> = flights.iter().map(AnyInFlight::message).chain(step.message()).collect();
+        let mut messages: Vec<_> =
+            flights.iter().map(|flight| &*flight.message).chain(step.message.as_deref()).collect();
         messages.retain(|message| (first_step..step.number).contains(&message.sent_in_step()));
         messages.sort_by_key(|message| message.id());
 
@@ -140,7 +141,7 @@ impl TiedMessages {
     /// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
     fn forerunners(&self, partner: MessageId, twin: &dyn Simulation) -> Vec<MessageId> {
         let flights = twin.messages_in_flight();
-        let messages = flights.iter().map(AnyInFlight::message);
+        let messages = flights.iter().map(|flight| &*flight.message);
         let Some(partner) = messages.clone().find(|message| message.id() == partner) else {
             return Vec::new();
         };
@@ -193,7 +194,7 @@ pub(super) fn apply_where(
     time: u64,
 ) -> Result<(), Refusal> {
     let flights = twin.cluster().messages_in_flight();
-    let mut wanted = flights.iter().map(AnyInFlight::message).filter(|message| is_wanted(*message));
+    let mut wanted = flights.iter().map(|flight| &*flight.message).filter(|message| is_wanted(*message));
     wanted.try_for_each(|message| apply_if_possible(&verb.event(message.id()), twin, time))
 }
 

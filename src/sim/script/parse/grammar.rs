@@ -5,12 +5,12 @@
 
 use super::hints::{intended_node, list_known_bugs};
 use super::time::{MAX_MS, parse_time_range};
-use super::words::{CommandWords, Word, error_at, expect_rest, list_items, ordinal};
+use super::words::{CommandWords, Word, bad_argument, error_at, expect_rest, list_items, ordinal};
 use crate::model::id::MAX_ROUND;
 use crate::model::text::{distinct, parse_number};
 use crate::model::{
-    AdminCommand, Diagnostic, Event, InjectedBug, Link, LinkSelection, MessageId, MessageKind, NodeId,
-    NodeSet, PartitionGroups, Profile, TimeRange, UiText,
+    AdminCommand, Diagnostic, ErrorKind, Event, InjectedBug, Link, LinkSelection, MessageId, MessageKind,
+    NodeId, NodeSet, PartitionGroups, Profile, ReadMode, TimeRange, UiText,
 };
 use crate::protocol::plant;
 use crate::sim::script::{MessageAction, MessageSelector, Routes, ScriptCommand};
@@ -66,14 +66,15 @@ impl Grammar {
 
         let (from, to) = self.node_pair(word, separator)?;
         if from == to {
-            return Err(error_at("error.own-link", word));
+            return Err(bad_argument("error.own-link", word));
         }
         Ok(Link { from, to, is_two_way })
     }
 
     /// Parses two nodes with this separator between them.
     fn node_pair(&self, word: Word<'_>, separator: char) -> Result<(NodeId, NodeId), Diagnostic> {
-        let (first, second) = word.text.split_once(separator).ok_or_else(|| error_at("error.route", word))?;
+        let (first, second) =
+            word.text.split_once(separator).ok_or_else(|| bad_argument("error.route", word))?;
         let second_column = word.column + first.chars().count() + 1;
 
         let from = self.parse_node(Word { text: first, ..word })?;
@@ -168,7 +169,7 @@ impl Grammar {
     /// Parses a message type, by its name in scripts or in the paper.
     fn message_kind(&self, word: Word<'_>) -> Result<&'static MessageKind, Diagnostic> {
         let message_kinds = self.profile.message_kinds;
-        let mut error = match self.one_of(message_kinds, |kind| kind.script_name(), word, "error.kind") {
+        let mut error = match self.one_of(message_kinds, |kind| kind.script_name, word, "error.kind") {
             Ok(kind) => return Ok(kind),
             Err(error) => error,
         };
@@ -188,7 +189,7 @@ impl Grammar {
 
         // Any other name in traces is not accepted, but it shows which type is meant.
         if let Some(kind) = message_kinds.iter().find(|kind| kind.trace_name == word.text) {
-            error.suggestion = Some(kind.script_name().into());
+            error.suggestion = Some(kind.script_name.into());
         }
         Err(error)
     }
@@ -262,7 +263,7 @@ impl Grammar {
         let mode = match words.next() {
             Some(word) => {
                 let text = if word.text == "stale" { "local" } else { word.text };
-                self.one_of(modes, |mode| mode, Word { text, ..word }, "error.read-mode")?
+                self.one_of(modes, ReadMode::name, Word { text, ..word }, "error.read-mode")?
             }
             None => default_mode,
         };
@@ -296,7 +297,7 @@ impl Grammar {
             for word in list_items(Word { text: list, column }) {
                 let node = self.parse_node(word)?;
                 if !seen.insert(node) {
-                    return Err(error_at("error.two-groups", word));
+                    return Err(bad_argument("error.two-groups", word));
                 }
                 group.insert(node);
             }
@@ -375,7 +376,8 @@ pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     }
 
     let last_node = NodeId::all(nodes).next_back();
-    let error = Diagnostic::about_word("error.node", name).with("last", last_node);
+    let error =
+        Diagnostic::about_word("error.node", name).of_kind(ErrorKind::UnknownNode).with("last", last_node);
     Err(Diagnostic { suggestion: intended_node(name, nodes), ..error })
 }
 
@@ -383,6 +385,9 @@ pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
 pub fn injected_bug(profile: &Profile, name: &str) -> Result<&'static InjectedBug, Diagnostic> {
     profile.bug(name).ok_or_else(|| {
         let names = profile.bugs().map(|bug| bug.name);
-        list_known_bugs(Diagnostic::unknown_word("error.bug", name, names), profile)
+        list_known_bugs(
+            Diagnostic::unknown_word("error.bug", name, names).of_kind(ErrorKind::UnknownBug),
+            profile,
+        )
     })
 }

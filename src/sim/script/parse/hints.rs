@@ -23,7 +23,7 @@ pub(crate) fn verb_named(word: Word<'_>) -> Result<&'static str, Diagnostic> {
 
 /// The error for an unknown verb, with a hint and its syntax, or the list of all verbs.
 pub(super) fn unknown_verb(verb: Word<'_>) -> Diagnostic {
-    let error = error_at("error.verb", verb);
+    let error = error_at("error.verb", verb).of_kind(ErrorKind::UnknownVerb);
     match intended_verb(verb.text) {
         Some(intended) => with_examples(Diagnostic { suggestion: Some(intended.into()), ..error }, intended),
         None => error.list_valid(&displayed_verbs()),
@@ -45,8 +45,8 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
 
     // These errors say what is wrong with a word, but not what the command should look like.
     let is_shape_error = match error.kind() {
-        ErrorKind::BadArgument => true,
-        ErrorKind::UnknownNode => !is_node_out_of_range(&error),
+        Some(ErrorKind::BadArgument) => true,
+        Some(ErrorKind::UnknownNode) => !is_node_out_of_range(&error),
         _ => false,
     };
     if is_shape_error { with_examples(error, verb.text) } else { error }
@@ -54,7 +54,7 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
 
 /// Whether an error is about a well-formed node name, such as `n7` in a cluster of three. The syntax would not help.
 fn is_node_out_of_range(error: &Diagnostic) -> bool {
-    let word = error.message().argument("word").to_string();
+    let word = error.message.argument("word").to_string();
     word.strip_prefix('n').and_then(parse_number).is_some()
 }
 

@@ -1,7 +1,7 @@
 //! The words of a command, each with its column, and the simplest things to parse from them.
 
 use crate::model::text::parse_number;
-use crate::model::{Diagnostic, Facts};
+use crate::model::{Diagnostic, ErrorKind, Facts};
 use crate::sim::script::LocatedText;
 
 /// A word of a command.
@@ -59,14 +59,18 @@ impl<'a> CommandWords<'a> {
 
     /// Returns the next word, or an error saying that `what` is missing.
     pub fn expect_word(&mut self, what: &'static str) -> Result<Word<'a>, Diagnostic> {
-        self.next()
-            .ok_or_else(|| Diagnostic::from_key("error.missing").with("what", what).at_column(self.column()))
+        self.next().ok_or_else(|| {
+            Diagnostic::from_key("error.missing")
+                .of_kind(ErrorKind::BadArgument)
+                .with("what", what)
+                .at_column(self.column())
+        })
     }
 
     /// Fails if any word is left.
     pub fn expect_end(&mut self) -> Result<(), Diagnostic> {
         match self.next() {
-            Some(word) => Err(error_at("error.too-much", word)),
+            Some(word) => Err(bad_argument("error.too-much", word)),
             None => Ok(()),
         }
     }
@@ -106,20 +110,25 @@ pub(super) fn list_items(list: Word<'_>) -> impl Iterator<Item = Word<'_>> {
 pub(super) fn ordinal(word: Word<'_>) -> Result<u64, Diagnostic> {
     match word.text.strip_prefix('#').and_then(parse_number) {
         Some(nth) if nth > 0 => Ok(nth),
-        _ => Err(error_at("error.place", word)),
+        _ => Err(bad_argument("error.place", word)),
     }
+}
+
+/// Creates an error about an argument that is superfluous or malformed.
+pub(crate) fn bad_argument(key: &'static str, word: Word<'_>) -> Diagnostic {
+    error_at(key, word).of_kind(ErrorKind::BadArgument)
 }
 
 /// Parses the next word as a number.
 pub(crate) fn expect_number(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
     let word = words.expect_word("number")?;
-    parse_number(word.text).ok_or_else(|| error_at("error.number", word))
+    parse_number(word.text).ok_or_else(|| bad_argument("error.number", word))
 }
 
 /// Parses a positive count, which defaults to 1.
 pub(super) fn count_or_one(words: &mut CommandWords<'_>) -> Result<u64, Diagnostic> {
     let Some(word) = words.next() else { return Ok(1) };
-    parse_number(word.text).filter(|count| *count > 0).ok_or_else(|| error_at("error.count", word))
+    parse_number(word.text).filter(|count| *count > 0).ok_or_else(|| bad_argument("error.count", word))
 }
 
 /// Consumes the rest of the line, which must not be empty.
@@ -127,7 +136,10 @@ pub fn expect_rest(words: &mut CommandWords<'_>, what: &'static str) -> Result<L
     let Word { text, column } = words.peek_rest();
     words.offset = words.line.len();
     if text.is_empty() {
-        return Err(Diagnostic::from_key("error.missing").with("what", what).at_column(column));
+        return Err(Diagnostic::from_key("error.missing")
+            .of_kind(ErrorKind::BadArgument)
+            .with("what", what)
+            .at_column(column));
     }
     Ok(LocatedText { text: text.into(), column })
 }

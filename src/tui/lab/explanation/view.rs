@@ -199,7 +199,7 @@ fn start_advice(cx: Context<'_>) -> String {
 fn description_spans(description: &StepDescription, cx: Context<'_>) -> Spans {
     let Context { theme, catalog, .. } = cx;
     let mut spans = Spans::new();
-    for violation in description.step.violations() {
+    for violation in &description.step.violations {
         spans.push((spaced(&describe::violation(violation, catalog), catalog), theme.bad));
     }
 

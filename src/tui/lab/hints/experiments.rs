@@ -159,8 +159,7 @@ impl Lab {
         if !decides_one_value || facts.config.has_separate_roles() || facts.clients.len() != 1 {
             return None;
         }
-        let proposals =
-            facts.messages.iter().filter(|flight| flight.message().kind().script_name == "propose");
+        let proposals = facts.messages.iter().filter(|flight| flight.message.kind().script_name == "propose");
         if proposals.count() < facts.nodes.len() {
             return None;
         }

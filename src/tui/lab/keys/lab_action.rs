@@ -7,7 +7,6 @@ macro_rules! lab_actions {
     ($($action:ident = $name:literal,)*) => {
         /// Something that the user can ask of the lab.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum LabAction {
             $($action,)*
         }

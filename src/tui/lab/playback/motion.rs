@@ -99,11 +99,11 @@ impl Lab {
 
         let mut glides = Vec::new();
         for flight in self.facts.messages.iter().filter(|flight| !flight.held) {
-            let message = flight.message().id();
+            let message = flight.message.id();
             let from = self.clock.motion.progress(message).unwrap_or(0.0);
             let to = if steps.iter().any(|step| step.event.message() == Some(message)) {
                 1.0
-            } else if self.is_slow(flight.message().from(), flight.message().to()) && end_time < flight.due {
+            } else if self.is_slow(flight.message.from(), flight.message.to()) && end_time < flight.due {
                 (end_time - flight.sent_at) as f32 / (flight.due - flight.sent_at) as f32
             } else {
                 from

@@ -192,7 +192,7 @@ impl Lab {
             };
             let Some(flight) = self.in_flight(id) else { continue };
             let sending =
-                past.iter().rfind(|earlier| history.depth(earlier.moment) == flight.message().sent_in_step());
+                past.iter().rfind(|earlier| history.depth(earlier.moment) == flight.message.sent_in_step());
             positions.push((id, share_between(sending, step, transition.elapsed)));
         }
 

@@ -1,15 +1,12 @@
 //! The facts that the status line states about the cluster, and which of them it can do without.
 
 use crate::model::UiText;
+use crate::model::overview::{MinorFact, SummaryFact};
 use crate::tui::lab::Lab;
 use crate::why::given::qualify;
 
-/// The facts that a narrow status line leaves out, in this order. The cards show them too.
-const MINOR_FACTS: [&str; 5] =
-    ["status.none-decided", "status.term", "status.view", "table.ballot", "status.coordinator"];
-
 /// The largest number of facts that can be left out.
-pub(crate) const MAX_OMITTED: usize = MINOR_FACTS.len();
+pub(crate) const MAX_OMITTED: usize = MinorFact::COUNT;
 
 impl Lab {
     /// The main facts of the cluster, without the first `omitted` of the minor ones.
@@ -22,16 +19,10 @@ impl Lab {
         }
 
         // The main fact is who leads, which a comparison says in its titles.
-        let is_news = |fact: &&UiText| !self.names_leaders_in_titles() || !is_kept(fact, MAX_OMITTED);
-        let summary = self.cache.overview.summary.iter().filter(is_news);
-        facts.extend(summary.map(|fact| qualify(fact.clone(), self.session.history())));
-
-        facts.retain(|fact| is_kept(fact, omitted));
+        let is_news = |fact: &&SummaryFact| !self.names_leaders_in_titles() || fact.minor.is_some();
+        let is_kept = |fact: &&SummaryFact| fact.minor.is_none_or(|minor| minor as usize >= omitted);
+        let summary = self.cache.overview.summary.iter().filter(is_news).filter(is_kept);
+        facts.extend(summary.map(|fact| qualify(fact.text.clone(), self.session.history())));
         facts
     }
-}
-
-/// Whether a fact remains when the first `omitted` of the minor ones are left out.
-fn is_kept(fact: &UiText, omitted: usize) -> bool {
-    !MINOR_FACTS[..omitted].contains(&fact.key.as_ref())
 }

@@ -86,7 +86,7 @@ impl Lab {
     pub(crate) fn make_story_of_violation(&mut self) {
         let last_step = self.session.history().last_step();
         let is_failure =
-            last_step.is_some_and(|step| !step.violations().is_empty() && step.number <= MAX_STEPS);
+            last_step.is_some_and(|step| !step.violations.is_empty() && step.number <= MAX_STEPS);
         if is_failure && self.check_verdicts_apply().is_ok() {
             self.add_failing_story(Subject::default());
         }
@@ -160,11 +160,11 @@ impl Lab {
         let facts = self.session.facts();
         let violation = match subject.guarantee {
             Some(guarantee) => {
-                facts.safety().violations.iter().rfind(|violation| violation.guarantee == guarantee)
+                facts.safety.violations.iter().rfind(|violation| violation.guarantee == guarantee)
             }
             None if subject.finding.is_none() => history
                 .last_step()
-                .and_then(|step| deciding_violation(step.violations()).or(step.violations().last())),
+                .and_then(|step| deciding_violation(&step.violations).or(step.violations.last())),
             None => None,
         };
 

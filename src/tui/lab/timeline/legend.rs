@@ -44,5 +44,5 @@ pub fn text(cx: Context<'_>, wording: Wording) -> String {
     ];
     let values = signs.map(|(name, sign)| (name, String::from(sign).into())).into();
     let key = if cx.lab.facts.has_leaders() { "pane.about-time" } else { "pane.about-time-leaderless" };
-    wording.format(&UiText { key: key.into(), arguments: values }, cx.catalog)
+    wording.format(&UiText::new(key, values), cx.catalog)
 }

@@ -51,7 +51,7 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
 /// The row for one verdict. `summary` is the text for a search that has ended without a failure.
 fn verdict_row(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'_>) -> Row {
     if let Some(finding) = &verdict.finding {
-        let mut violations = cx.lab.facts.safety().violations.iter();
+        let mut violations = cx.lab.facts.safety.violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
         let run = if fails_here { "algorithm.this-run" } else { "algorithm.another-run" };
         return Row { label: None, text: failure_text(run, finding, cx), has_failed: true };
@@ -148,7 +148,7 @@ pub fn notes(cx: Context<'_>) -> Vec<String> {
         && verdicts.report.error.is_none()
     {
         let report = &verdicts.report;
-        let untried = join(report.untried.iter().map(|text| catalog.format(text)), &catalog.comma());
+        let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text())), &catalog.comma());
         let values = [("sizes", join(&report.sizes, ", ").into()), ("untried", untried.into())];
         notes.push(catalog.fill("algorithm.scope", &values));
     }

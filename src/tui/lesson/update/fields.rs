@@ -14,7 +14,7 @@ pub(super) fn toggle(screen: &mut LessonScreen, catalog: &MessageCatalog) {
     }
 
     let facts = screen.runner.facts();
-    let messages = facts.messages.iter().map(|flight| flight.message());
+    let messages = facts.messages.iter().map(|flight| &*flight.message);
     let shown = messages.filter(|message| screen.deliverable().any(|shown| shown.id == message.id().0));
     let broadcasts =
         grouped(shown.map(|message| ((message.from(), message.kind(), message.fields()), message)));

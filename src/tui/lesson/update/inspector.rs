@@ -18,7 +18,7 @@ pub(super) fn follow_selection(screen: &mut LessonScreen, catalog: &MessageCatal
     let facts = turn.facts();
     let selected = screen.selected_message().filter(|_| screen.awaits_action() && !screen.is_node_in_focus);
     let flight =
-        selected.and_then(|shown| facts.messages.iter().find(|flight| flight.message().id().0 == shown.id));
+        selected.and_then(|shown| facts.messages.iter().find(|flight| flight.message.id().0 == shown.id));
     let inspection = match flight {
         Some(flight) => Inspection::Message(MessageReport::of(flight, turn.run.history())),
         None => Inspection::Node(NodeReport::of(screen.node, turn.run.cluster())),

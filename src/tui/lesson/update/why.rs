@@ -127,12 +127,12 @@ fn explanation_items(
 
 /// The sentence for the event of a step, in the words of the lesson.
 fn describe_event(step: &Step, facts: &Facts, show: &Visibility, catalog: &MessageCatalog) -> String {
-    match (&step.event, step.message()) {
+    match (&step.event, step.message.as_deref()) {
         // Messages have the same names as in the diagram.
         (Event::Deliver(_), Some(message)) => {
             let shown = ShownMessage::of(message, facts, show);
             let text = UiText::plain(shown.key("story.did", "story.received"))
-                .with("message", catalog.format(shown.label()))
+                .with("message", catalog.format(&shown.label))
                 .with("from", shown.from)
                 .with("node", shown.to);
             catalog.format(&text)

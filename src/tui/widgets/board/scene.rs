@@ -79,7 +79,7 @@ impl<'a> Scene<'a> {
                 continue;
             }
             used_links.push(link(past.message));
-            if past.is_lost || past.message.class().is_rejection {
+            if past.is_lost || past.message.class.is_rejection {
                 setbacks.push(past);
             }
         }
@@ -88,7 +88,7 @@ impl<'a> Scene<'a> {
 }
 
 fn flight(moved: &AnimatedMessage) -> Flight<'_> {
-    Flight { is_lost: moved.lost, ..Flight::at_rest(moved.message()) }
+    Flight { is_lost: moved.lost, ..Flight::at_rest(&moved.message) }
 }
 
 /// The two nodes of a message's link, in either direction.

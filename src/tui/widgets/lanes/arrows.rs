@@ -220,13 +220,13 @@ impl Lanes<'_, '_> {
 
     /// The hue of a message that is nothing but a command of the story.
     pub(super) fn tile_hue(&self, arrow: &Arrow<'_>) -> Option<u64> {
-        self.scene.story?.hue(&self.painter.catalog.format(arrow.message.label()))
+        self.scene.story?.hue(&self.painter.catalog.format(&arrow.message.label))
     }
 
     /// The color of a refusal, or else of the message's candidate, term or ballot.
     pub(super) fn color_of(&self, arrow: &Arrow<'_>) -> Style {
         let theme = self.painter.theme;
-        if arrow.message.class().is_rejection {
+        if arrow.message.class.is_rejection {
             return theme.bad.not_bold();
         }
         theme.candidate_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue), arrow.rival)

@@ -95,7 +95,7 @@ impl Lanes<'_, '_> {
     /// The sizes of all groups in each form, such as `minority`, `2 of 5` and `2`. All sizes of a form count the same thing.
     fn size_forms(&self) -> Vec<Vec<String>> {
         let MapScene { table, diagram, .. } = self.scene.map;
-        let size_of = |group: &usize| size_text(table, self.seats.len(), diagram.groups()[*group]);
+        let size_of = |group: &usize| size_text(table, self.seats.len(), diagram.groups[*group]);
         let sizes: Option<Vec<UiText>> = self.shown_groups().iter().map(size_of).collect();
         let Some(sizes) = sizes else { return Vec::new() };
 

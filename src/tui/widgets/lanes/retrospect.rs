@@ -92,7 +92,7 @@ impl Lanes<'_, '_> {
             }
         }
 
-        self.set_groups(scene.map.diagram.groups());
+        self.set_groups(&scene.map.diagram.groups);
         self.draw_cards();
         let in_flight = scene.map.messages.len();
         let lane_rows = usize::from(area.height).saturating_sub(in_flight.min(1));

@@ -94,7 +94,7 @@ impl<'a> Map<'a, '_> {
 
         let by_link =
             grouped(flights.into_iter().map(|flight| ((flight.message.from, flight.message.to), flight)));
-        let groups = self.scene.diagram.groups();
+        let groups = &self.scene.diagram.groups;
         let mut links = Vec::new();
         for ((from, to), flights) in by_link {
             let is_selected = Some(flights[0].message.id) == selected;
@@ -212,7 +212,7 @@ impl<'a> Map<'a, '_> {
 
     /// Puts the label on empty cells near its line. There it has to name the sender and the receiver.
     fn label_beside_line(&mut self, link: &Link<'_>, near: Position) -> Option<MessageLabel> {
-        let label = self.painter.catalog.format(link.first().message.label());
+        let label = self.painter.catalog.format(&link.first().message.label);
         let arrow = self.painter.theme.glyphs.arrow;
         let text = format!(" {}{arrow}{} {} ", link.from, link.to, message_name(&label));
         let spot = self.spot_near(near, &text, |spot| {
@@ -240,10 +240,10 @@ impl<'a> Map<'a, '_> {
         let mut labels = Vec::new();
         let mut unlabeled = Vec::new();
         let selected = links.iter().filter(|link| link.is_selected);
-        let mut labeled_texts: Vec<_> = selected.map(|link| link.first().message.label()).collect();
+        let mut labeled_texts: Vec<_> = selected.map(|link| &link.first().message.label).collect();
 
         for link in links.iter().filter(|link| !link.is_selected) {
-            let text = link.first().message.label();
+            let text = &link.first().message.label;
             let cells = self.label_cells(link, links);
             let is_repeated = labeled_texts.contains(&text) && !self.scene.has_all_loops;
 
@@ -323,7 +323,7 @@ impl<'a> Map<'a, '_> {
 
     /// The texts for the label of a link, from the longest to the shortest.
     fn label_forms(&self, link: &Link<'_>) -> Vec<String> {
-        let text = self.painter.catalog.format(link.first().message.label());
+        let text = self.painter.catalog.format(&link.first().message.label);
         let name = message_name(&text);
         let count = self.count_text(link);
 
@@ -344,7 +344,7 @@ impl<'a> Map<'a, '_> {
 
     /// The name of a link's only message with the value that it carries, such as `Propose Y`, if the catalog has that form.
     fn gist(&self, link: &Link<'_>) -> Option<String> {
-        let label = link.first().message.label();
+        let label = &link.first().message.label;
         let key = format!("{}-gist", label.key);
         let is_wanted = link.flights.len() == 1 && !link.is_undeliverable();
         if is_wanted && self.painter.catalog.has(&key) {

@@ -8,7 +8,7 @@ use crate::screen::harness::{
 };
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
-use synod::model::Event;
+use synod::model::{Event, ReadMode};
 use synod::session::OtherRun;
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::app::{Flow, update};
@@ -197,7 +197,7 @@ fn with_leases_the_offered_read_uses_one() {
     let mut app = home_lab("raft", "N [Options] [lease=on] <elect-leader> <commit-write>");
     app.perform("read");
     press(&mut app, "enter");
-    assert!(matches!(last_event(&app), Event::Read(_, _, "lease")));
+    assert!(matches!(last_event(&app), Event::Read(_, _, ReadMode::Lease)));
     assert!(lab(&app).facts.clients.newest_first().next().unwrap().1.reply().is_some());
 }
 

@@ -135,8 +135,8 @@ fn take_course(language: Language) {
     press(&mut state, "enter");
     assert_reads(&mut state, &[completion]);
 
-    let stored = state.store.as_ref().unwrap().progress().missed_questions();
-    assert_eq!(stored.len(), course::route().flat_map(guesses).count(), "wrong guesses are still stored");
+    let stored = super::wrong_answer_count(state.store.as_ref().unwrap().progress());
+    assert_eq!(stored, course::route().flat_map(guesses).count(), "wrong guesses are still stored");
 }
 
 #[test]

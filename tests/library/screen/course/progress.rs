@@ -220,7 +220,7 @@ fn missed_questions_are_asked_again_until_they_are_corrected() {
     let seen = text(&mut state);
     assert!(seen.contains("correct, 5 corrected") && !seen.contains("Retry"), "{seen}");
     let progress = state.store.as_ref().unwrap().progress();
-    assert_eq!(progress.missed_questions().len(), questions + guesses, "first answers stay");
+    assert_eq!(super::wrong_answer_count(progress), questions + guesses, "first answers stay");
     assert_eq!(progress.latest, None, "the place in the course stays");
 }
 

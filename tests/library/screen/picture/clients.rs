@@ -88,7 +88,7 @@ fn client_responses_rewind_with_the_state_and_belong_to_their_branch() {
         )
     };
     assert_eq!(told(&session), (4, 3));
-    assert_eq!(session.history().clients().violation(), Some(LinearizabilityViolation::StaleRead(1, 3)));
+    assert_eq!(session.history().clients().violation, Some(LinearizabilityViolation::StaleRead(1, 3)));
     let asked = session.history().clients().get(2).unwrap().made_at.step;
     for line in [format!("goto {asked}"), "branch other".into(), "crash n2".into()] {
         session.read(&line, &mut |_| {}).unwrap();
@@ -96,7 +96,7 @@ fn client_responses_rewind_with_the_state_and_belong_to_their_branch() {
     assert_eq!(told(&session), (3, 1));
     // The server is down, so there will be no answer.
     assert!(matches!(session.history().clients().get(2).unwrap().status, RequestStatus::Unknown));
-    assert!(session.history().clients().violation().is_none());
+    assert!(session.history().clients().violation.is_none());
     session.read("switch main", &mut |_| {}).unwrap();
     assert_eq!(told(&session), (4, 3));
 }

@@ -2,8 +2,8 @@
 
 use super::frame::{Frame, argument, has_key};
 use super::rule::{PAXOS, Rule, Verdict, rule, untidy};
+use synod::model::Datum;
 use synod::model::overview::{GridColumn, Observation};
-use synod::model::{Datum, UiText};
 
 const BAR: char = '┃';
 /// Enough for the short sentence about three acceptors.
@@ -57,7 +57,7 @@ fn bar_touches_only_its_ballots(frame: &Frame<'_>) -> Verdict {
 
 fn overlap_is_stated(frame: &Frame<'_>) -> Verdict {
     let (remark, columns) = overlap(frame)?;
-    let with_ballots = UiText { key: "observed.in-both-ballots".into(), ..remark.text.clone() };
+    let with_ballots = remark.text.clone().reworded("observed.in-both-ballots");
     if frame.shows(frame.layout.table, &with_ballots) {
         return Some(is_obstructed(remark, &columns));
     }

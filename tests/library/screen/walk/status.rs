@@ -36,6 +36,7 @@ pub const RULES: &[Rule] = &[
 
 fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {
     let [first, second] = &frame.lab.cache.overview.summary[..] else { return None };
+    let (first, second) = (&first.text, &second.text);
     let keys = [("status.leader", "node"), ("status.primary", "names")];
     let (_, name) = keys.into_iter().find(|(key, _)| has_key(second, key))?;
 

@@ -218,7 +218,7 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
     let (denials, others): (Vec<_>, Vec<_>) = frame.new_steps().iter().partition(|raw| is_idle_denial(raw));
     let has_other_row = others
         .iter()
-        .filter(|raw| raw.step.loss_reason.is_none())
+        .filter(|raw| raw.step.drop_cause.is_none())
         .any(|raw| places.contains_key(&raw.step.number));
     let rows = &frame.lab.cache.trail.rows;
     let is_mark_in_view = |denial: &u64| {

@@ -256,7 +256,7 @@ pub fn quotation_holds(run: &Run, text: &UiText) -> Option<bool> {
         return None;
     }
 
-    let quoted = UiText { key: key.into(), ..text.clone() };
+    let quoted = text.clone().reworded(key);
     let shown = Shown { from: step as usize - 1, to: step as usize, texts: Vec::new() };
     let trace = Trace::of(run.session.history());
     Some(holds(Claim { trace: &trace, shown: &shown, text: &quoted }) == Some(true))

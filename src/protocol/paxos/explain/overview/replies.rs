@@ -58,7 +58,7 @@ pub(super) fn prepare_replies(source: &OverviewInput<'_>) -> Replies {
 }
 
 fn promises<'a>(source: &OverviewInput<'a>) -> Promises<'a> {
-    let in_flight = source.facts.messages.iter().map(|flight| (flight.message().id(), Fate::InFlight));
+    let in_flight = source.facts.messages.iter().map(|flight| (flight.message.id(), Fate::InFlight));
     let mut fates: BTreeMap<MessageId, Fate> = in_flight.collect();
     for step in source.recent_steps {
         let Event::Deliver(id) = step.event else { continue };

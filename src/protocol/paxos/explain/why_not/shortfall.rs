@@ -107,7 +107,7 @@ impl BallotObstacles {
     fn add_missing(&mut self, ballot: Ballot, mut missing: AwaitedNodes, facts: &Facts) {
         // A Promise that is in flight still counts, and with a bug, a higher promise may stop nothing.
         let has_replied =
-            |node| facts.messages.iter().any(|flight| missing.messages.is_grant(flight.message(), node));
+            |node| facts.messages.iter().any(|flight| missing.messages.is_grant(&*flight.message, node));
         for acceptor in facts.nodes.iter().filter(|node| facts.assumptions_hold() && !has_replied(node.id)) {
             if let Some(promise) = higher_promise(acceptor, ballot)
                 && missing.nodes.remove(acceptor.id)

@@ -194,7 +194,7 @@ pub(super) fn why_not_commit(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle
 
 /// Says when a server's entry was committed, if it was although the server does not know it.
 fn committed_elsewhere(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
-    if committed_log(facts.safety()).common_prefix_len(&raft.disk.log) < index {
+    if committed_log(&facts.safety).common_prefix_len(&raft.disk.log) < index {
         return None;
     }
     let commit = EarlierEvent::first_satisfying(move |history| committed_log(history).last_index() >= index);
@@ -234,7 +234,7 @@ fn already_committed(raft: &Raft, index: u64) -> Vec<Obstacle> {
 
 /// The committed entry that conflicts with a server's log at or before an index, if the server has that index.
 fn committed_rival(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
-    let committed = committed_log(facts.safety());
+    let committed = committed_log(&facts.safety);
     let conflict = committed.common_prefix_len(&raft.disk.log) + 1;
     if conflict > index || raft.last_index() < index {
         return None;

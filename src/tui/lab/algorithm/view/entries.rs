@@ -66,7 +66,7 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
     let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
     if listing.trace.handler == Some(index)
         && let Some(step) = cx.lab.explained_step()
-        && let (Event::Deliver(_), Some(message)) = (&step.event, step.message())
+        && let (Event::Deliver(_), Some(message)) = (&step.event, step.message.as_deref())
     {
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
     }

@@ -112,7 +112,7 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
 
 /// The options of the protocol. The other form of Paxos comes first, in words.
 pub fn options(lab: &Lab) -> Vec<MenuItem> {
-    let same_form = options::label(&ACCEPTOR_COUNT, ACCEPTOR_COUNT.default_value());
+    let same_form = options::label(&ACCEPTOR_COUNT, ACCEPTOR_COUNT.default_value);
     let others = options::items(lab).into_iter().filter(|item| item.label != same_form);
     other_roles_item(lab).into_iter().chain(others).collect()
 }
@@ -130,7 +130,7 @@ fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
         return item(label, new_cluster(None, nodes, None));
     }
     if nodes == 1 {
-        return item(label, new_cluster(None, nodes, Some(ACCEPTOR_COUNT.default_value())));
+        return item(label, new_cluster(None, nodes, Some(ACCEPTOR_COUNT.default_value)));
     }
 
     let acceptors = nodes.saturating_sub(config.proposers().len()).max(1);
@@ -146,7 +146,7 @@ fn other_roles_item(lab: &Lab) -> Option<MenuItem> {
             item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"),
         );
     }
-    let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTOR_COUNT.default_value()));
+    let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTOR_COUNT.default_value));
     Some(item(UiText::plain("menu.combined-roles"), action).described("menu.combined-roles-about"))
 }
 

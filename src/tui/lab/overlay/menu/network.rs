@@ -98,7 +98,7 @@ fn driver(lab: &Lab) -> Option<&NodeFacts> {
     let facts = &lab.facts;
     let leader = if facts.holds_elections() { facts.newest_leader() } else { None };
     let coordinators =
-        facts.nodes.iter().filter(|node| node.status.leader_kind() == Some(LeaderKind::Coordinator));
+        facts.nodes.iter().filter(|node| node.status.leader_kind == Some(LeaderKind::Coordinator));
     let round_starters = lab.cache.overview.rounds.iter().rev().filter_map(|round| facts.node(round.owner?));
 
     let mut by_preference = leader.into_iter().chain(coordinators).chain(round_starters);

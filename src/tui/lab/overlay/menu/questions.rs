@@ -37,7 +37,7 @@ fn focus(lab: &Lab) -> Focus {
     Focus {
         first_step: lab.shown_explanation().map_or(lab.facts.step, |explanation| explanation.first_step),
         node: lab.selection.node,
-        message: lab.selected_message().map(|in_flight| in_flight.message().id()),
+        message: lab.selected_message().map(|in_flight| in_flight.message.id()),
     }
 }
 

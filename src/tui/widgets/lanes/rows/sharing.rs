@@ -106,7 +106,7 @@ fn fate_of(flight: &Flight<'_>, scene: &LaneScene<'_>, down: NodeSet) -> Fate {
     }
 
     let diagram = scene.map.diagram;
-    let crosses_partition = diagram.groups().iter().any(|group| group.contains(from) != group.contains(to));
+    let crosses_partition = diagram.groups.iter().any(|group| group.contains(from) != group.contains(to));
     let is_cut = crosses_partition || diagram.cuts.contains(&(from, to));
     if flight.is_lost || is_cut || down.contains(to) { Fate::Blocked } else { Fate::Waits }
 }

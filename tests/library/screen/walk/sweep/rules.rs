@@ -96,7 +96,7 @@ fn remarks_belong_to_their_columns(picture: &Picture<'_>) -> Verdict {
     let last_shown = columns().rfind(|column| has_heading(picture, &headings, column.position))?;
 
     let text_before = |observation: &Observation| {
-        let UiText { key, arguments: values } = &observation.text;
+        let UiText { key, arguments: values, .. } = &observation.text;
         let keys = [key.to_string(), format!("{key}-short")];
         let forms =
             keys.iter().filter(|key| picture.catalog.has(key)).map(|key| picture.catalog.fill(key, values));

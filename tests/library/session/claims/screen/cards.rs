@@ -7,7 +7,7 @@ use synod::model::{Datum, NodeFacts, UiText, labels};
 
 /// The facts of the status line, and the role and the lines of each card with its node as the argument `card`.
 pub fn texts(overview: &Overview) -> Vec<UiText> {
-    let mut texts = overview.summary.clone();
+    let mut texts: Vec<_> = overview.summary.iter().map(|fact| fact.text.clone()).collect();
     for row in &overview.table.rows {
         let lines = row.card_lines.iter().map(|line| line.text.clone());
         texts.extend(lines.chain([row.role.clone()]).map(|text| text.with("card", row.id)));

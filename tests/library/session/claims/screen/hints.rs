@@ -6,7 +6,7 @@ use super::raw::{
 };
 use super::table::is_old_entry_committed;
 use super::{Check, Claim};
-use synod::model::{Event, RequestStatus, UiText};
+use synod::model::{Event, RequestStatus};
 
 /// A hint's premise and its offers, in the order of its text.
 type Row = (Check, &'static [Offer]);
@@ -162,7 +162,7 @@ fn phrase(key: &str) -> Option<Check> {
 }
 
 fn phrase_holds(claim: Claim<'_>) -> bool {
-    let text = &UiText { key: claim.value("kind").to_string().into(), ..claim.text.clone() };
+    let text = &claim.text.clone().reworded(claim.value("kind").to_string());
     Claim { text, ..claim }.holds() == Some(true)
 }
 

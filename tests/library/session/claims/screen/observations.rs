@@ -21,8 +21,7 @@ pub fn texts(grid: &Grid) -> Vec<UiText> {
     // Where such a reason does not fit, the general one takes its place.
     let reasons =
         texts.iter().filter(|text| ["observed.denies-term", "observed.denies-length"].contains(&&*text.key));
-    let general: Vec<UiText> =
-        reasons.map(|text| UiText { key: "observed.denies".into(), ..text.clone() }).collect();
+    let general: Vec<UiText> = reasons.map(|text| text.clone().reworded("observed.denies")).collect();
     texts.extend(general);
 
     for column in &grid.columns {

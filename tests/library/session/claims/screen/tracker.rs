@@ -33,7 +33,7 @@ pub fn texts(round: &TrackedRound) -> Vec<UiText> {
     }
 
     match &round.state {
-        RoundState::Done => texts.push(UiText { key: DONE.into(), ..round.title.clone() }),
+        RoundState::Done => texts.push(round.title.clone().reworded(DONE)),
         RoundState::Stuck(reason) => texts.push(reason.clone()),
         _ => {}
     }

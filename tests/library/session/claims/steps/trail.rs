@@ -96,7 +96,7 @@ fn must_be_drawn(step: &Step) -> bool {
     });
     let is_notable = match step.event {
         Event::Deliver(_) => step.message.iter().chain(&step.sent).any(|it| is_refusal(&**it)),
-        Event::Drop(_) => step.loss_reason.is_none(),
+        Event::Drop(_) => step.drop_cause.is_none(),
         Event::Timeout(..) => false,
         _ => true,
     };
@@ -157,7 +157,7 @@ fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
 /// A result must be true of the row's first steps, if not of all.
 fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
     // A short form has the check of the whole one.
-    let text = &UiText { key: text.key.trim_end_matches("-short").to_string().into(), ..text.clone() };
+    let text = &text.clone().reworded(text.key.trim_end_matches("-short").to_string());
     row.iter().any(|last| {
         let shown = Shown { from: row[0] as usize - 1, to: *last as usize, texts: Vec::new() };
         let claim = Claim { trace, shown: &shown, text };

@@ -1,0 +1,37 @@
+//! The ways in which a node can answer a client's read.
+
+use super::Datum;
+
+/// How a node answers a read. Each protocol offers some of these.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum ReadMode {
+    /// The leader first confirms with a majority that it still leads (ReadIndex).
+    Index,
+    /// Any node answers at once from its own state.
+    Local,
+    /// A node that considers itself the leader answers at once.
+    Leader,
+    /// The read goes through the log, like a write.
+    Log,
+    /// The leader answers at once while it holds a lease.
+    Lease,
+}
+
+impl ReadMode {
+    /// The name in scripts and traces.
+    pub fn name(self) -> &'static str {
+        match self {
+            ReadMode::Index => "index",
+            ReadMode::Local => "local",
+            ReadMode::Leader => "leader",
+            ReadMode::Log => "log",
+            ReadMode::Lease => "lease",
+        }
+    }
+}
+
+impl From<ReadMode> for Datum {
+    fn from(mode: ReadMode) -> Datum {
+        mode.name().into()
+    }
+}
