@@ -346,32 +346,35 @@ pub fn untried(variants: &[Variant]) -> Vec<Untried> {
     let profile = setup.profile();
     let tried = combined_features(variants);
 
-    // Each row is the id of a kind of event, and whether that kind is untried.
+    // Each row is the id and the catalog key of a kind of event, and whether that kind is untried.
     let kinds = [
-        ("timers", !profile.timers.is_empty()),
-        ("links", true),
-        ("disks", true),
-        ("retries", !tried.retries),
-        ("reads", !tried.reads && !profile.read_modes.is_empty()),
-        ("lease-reads", is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on")),
-        ("snapshots", is_raft(setup) && !tried.snapshots),
-        ("members", is_raft(setup) && !tried.members),
-        ("transfers", is_raft(setup) && !tried.transfers),
+        ("timers", "what-if.untried-timers", !profile.timers.is_empty()),
+        ("links", "what-if.untried-links", true),
+        ("disks", "what-if.untried-disks", true),
+        ("retries", "what-if.untried-retries", !tried.retries),
+        ("reads", "what-if.untried-reads", !tried.reads && !profile.read_modes.is_empty()),
+        (
+            "lease-reads",
+            "what-if.untried-lease-reads",
+            is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on"),
+        ),
+        ("snapshots", "what-if.untried-snapshots", is_raft(setup) && !tried.snapshots),
+        ("members", "what-if.untried-members", is_raft(setup) && !tried.members),
+        ("transfers", "what-if.untried-transfers", is_raft(setup) && !tried.transfers),
     ];
-    kinds.into_iter().filter(|(_, is_untried)| *is_untried).map(|(id, _)| Untried { id }).collect()
+    kinds
+        .into_iter()
+        .filter(|(.., is_untried)| *is_untried)
+        .map(|(id, key, _)| Untried { id, text: key.into() })
+        .collect()
 }
 
 /// A kind of event that no run has.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Untried {
     /// Its name in JSON.
     pub id: &'static str,
-}
-
-impl Untried {
-    pub fn text(self) -> UiText {
-        UiText::plain(format!("what-if.untried-{}", self.id))
-    }
+    pub text: UiText,
 }
 
 /// The features that at least one variant has.

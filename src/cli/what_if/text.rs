@@ -173,8 +173,7 @@ impl<'a> Printer<'a> {
             self.print_note(&catalog.fill("what-if.stopped", &what_if::count_arguments(&report.safety)));
         }
 
-        let mut untried: Vec<String> =
-            report.untried.iter().map(|kind| catalog.format(&kind.text())).collect();
+        let mut untried: Vec<String> = report.untried.iter().map(|kind| catalog.format(&kind.text)).collect();
         untried.push(catalog.fill("what-if.untried-sizes", &[("sizes", join(&report.sizes, ", ").into())]));
         self.print_labeled("what-if.untried", &join(untried, &catalog.comma()));
     }

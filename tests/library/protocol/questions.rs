@@ -83,14 +83,23 @@ fn a_candidate_knows_who_has_voted_for_it_and_who_will_not() {
         &[
             ("plant n5 log=1:a", "nothing"),
             ("crash n3", "nothing"),
-            ("fire n1 election", "votes 1, 3 of [Yes, Asked, Lost, Asked, Asked]"),
-            ("deliver n1>n2 vote", "votes 1, 3 of [Yes, Coming, Lost, Asked, Asked]"),
-            ("deliver n2>n1 vote-reply", "votes 1, 3 of [Yes, Yes, Lost, Asked, Asked]"),
-            ("fire n4 election", "votes 1, 3 of [Yes, Yes, Lost, Asked, Asked]"),
-            ("deliver n1>n4 vote", "votes 1, 3 of [Yes, Yes, Lost, No, Asked]"),
-            ("deliver n4>n1 vote-reply", "votes 1, 3 of [Yes, Yes, Lost, No, Asked]"),
-            ("deliver n1>n5 vote", "votes 1, 3 of [Yes, Yes, Lost, No, No]"),
-            ("deliver n5>n1 vote-reply", "votes 1, 3 of [Yes, Yes, Lost, No, Silent]"),
+            (
+                "fire n1 election",
+                "votes 1, 3 of [Yes, RequestInFlight, Undeliverable, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 vote",
+                "votes 1, 3 of [Yes, YesInFlight, Undeliverable, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n2>n1 vote-reply",
+                "votes 1, 3 of [Yes, Yes, Undeliverable, RequestInFlight, RequestInFlight]",
+            ),
+            ("fire n4 election", "votes 1, 3 of [Yes, Yes, Undeliverable, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n4 vote", "votes 1, 3 of [Yes, Yes, Undeliverable, No, RequestInFlight]"),
+            ("deliver n4>n1 vote-reply", "votes 1, 3 of [Yes, Yes, Undeliverable, No, RequestInFlight]"),
+            ("deliver n1>n5 vote", "votes 1, 3 of [Yes, Yes, Undeliverable, No, No]"),
+            ("deliver n5>n1 vote-reply", "votes 1, 3 of [Yes, Yes, Undeliverable, No, NothingInFlight]"),
         ],
     );
 }
@@ -103,8 +112,8 @@ fn a_higher_term_counts_as_a_rejection() {
         &[
             ("fire n2 election", "nothing"),
             ("fire n2 election", "nothing"),
-            ("fire n1 election", "votes 1, 2 of [Yes, Asked, Asked]"),
-            ("deliver n1>n2 vote", "votes 1, 2 of [Yes, No, Asked]"),
+            ("fire n1 election", "votes 1, 2 of [Yes, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n2 vote", "votes 1, 2 of [Yes, No, RequestInFlight]"),
         ],
     );
 }
@@ -115,21 +124,57 @@ fn a_leader_knows_who_holds_its_newest_entry() {
         "cluster raft nodes=5 seed=1",
         |session| poll(session, 1),
         &[
-            ("fire n1 election", "votes 1, 3 of [Yes, Asked, Asked, Asked, Asked]"),
+            (
+                "fire n1 election",
+                "votes 1, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
             ("settle", "nothing"),
-            ("request n1 x", "entry 1, 3 of [Yes, Asked, Asked, Asked, Asked]"),
-            ("deliver n1>n2 append", "entry 1, 3 of [Yes, Coming, Asked, Asked, Asked]"),
-            ("deliver n2>n1 append-reply", "entry 1, 3 of [Yes, Yes, Asked, Asked, Asked]"),
-            ("deliver n1>n3 append", "entry 1, 3 of [Yes, Yes, Coming, Asked, Asked]"),
-            ("drop n3>n1 append-reply", "entry 1, 3 of [Yes, Yes, Silent, Asked, Asked]"),
-            ("fire n1 heartbeat", "entry 1, 3 of [Yes, Yes, Asked, Asked, Asked]"),
+            (
+                "request n1 x",
+                "entry 1, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 append",
+                "entry 1, 3 of [Yes, YesInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n2>n1 append-reply",
+                "entry 1, 3 of [Yes, Yes, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n3 append",
+                "entry 1, 3 of [Yes, Yes, YesInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "drop n3>n1 append-reply",
+                "entry 1, 3 of [Yes, Yes, NothingInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "fire n1 heartbeat",
+                "entry 1, 3 of [Yes, Yes, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
             ("settle", "nothing"),
             // n2 has both entries, but the answer in flight is about the first.
-            ("request n1 y", "entry 2, 3 of [Yes, Asked, Asked, Asked, Asked]"),
-            ("request n1 z", "entry 3, 3 of [Yes, Asked, Asked, Asked, Asked]"),
-            ("deliver n1>n2 append", "entry 3, 3 of [Yes, Asked, Asked, Asked, Asked]"),
-            ("deliver n1>n2 append", "entry 3, 3 of [Yes, Coming, Asked, Asked, Asked]"),
-            ("drop n2>n1 append-reply #2", "entry 3, 3 of [Yes, Silent, Asked, Asked, Asked]"),
+            (
+                "request n1 y",
+                "entry 2, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "request n1 z",
+                "entry 3, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 append",
+                "entry 3, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 append",
+                "entry 3, 3 of [Yes, YesInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "drop n2>n1 append-reply #2",
+                "entry 3, 3 of [Yes, NothingInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
         ],
     );
 }
@@ -158,11 +203,23 @@ fn a_pre_candidate_knows_who_would_vote() {
         &[
             ("plant n1 term=1", "nothing"),
             ("plant n3 log=1:a", "nothing"),
-            ("fire n1 election", "prevotes 2, 3 of [Yes, Asked, Asked, Asked, Asked]"),
-            ("deliver n1>n2 prevote", "prevotes 2, 3 of [Yes, Coming, Asked, Asked, Asked]"),
-            ("deliver n2>n1 prevote-reply", "prevotes 2, 3 of [Yes, Yes, Asked, Asked, Asked]"),
-            ("deliver n1>n3 prevote", "prevotes 2, 3 of [Yes, Yes, No, Asked, Asked]"),
-            ("deliver n3>n1 prevote-reply", "prevotes 2, 3 of [Yes, Yes, Silent, Asked, Asked]"),
+            (
+                "fire n1 election",
+                "prevotes 2, 3 of [Yes, RequestInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 prevote",
+                "prevotes 2, 3 of [Yes, YesInFlight, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n2>n1 prevote-reply",
+                "prevotes 2, 3 of [Yes, Yes, RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            ("deliver n1>n3 prevote", "prevotes 2, 3 of [Yes, Yes, No, RequestInFlight, RequestInFlight]"),
+            (
+                "deliver n3>n1 prevote-reply",
+                "prevotes 2, 3 of [Yes, Yes, NothingInFlight, RequestInFlight, RequestInFlight]",
+            ),
         ],
     );
 }
@@ -173,16 +230,22 @@ fn a_proposer_knows_who_has_promised_and_who_has_accepted() {
         "cluster paxos nodes=3 seed=1",
         |session| poll(session, 1),
         &[
-            ("request n1 X", "promises 1.n1, 2 of [Asked, Asked, Asked]"),
-            ("deliver n1>n2 prepare", "promises 1.n1, 2 of [Asked, Coming, Asked]"),
-            ("deliver n2>n1 promise", "promises 1.n1, 2 of [Asked, Yes, Asked]"),
-            ("request n3 Y", "promises 1.n1, 2 of [Asked, Yes, Asked]"),
-            ("deliver n3>n3 prepare", "promises 1.n1, 2 of [Asked, Yes, Asked]"),
-            ("deliver n1>n1 prepare", "promises 1.n1, 2 of [Coming, Yes, Asked]"),
-            ("deliver n1>n1 promise", "accepted 1.n1:X, 2 of [Asked, Asked, Asked]"),
-            ("deliver n1>n2 propose", "accepted 1.n1:X, 2 of [Asked, Coming, Asked]"),
-            ("deliver n1>n1 propose", "accepted 1.n1:X, 2 of [Coming, Coming, Asked]"),
-            ("deliver n1>n1 accepted", "accepted 1.n1:X, 2 of [Yes, Coming, Asked]"),
+            ("request n1 X", "promises 1.n1, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n2 prepare", "promises 1.n1, 2 of [RequestInFlight, YesInFlight, RequestInFlight]"),
+            ("deliver n2>n1 promise", "promises 1.n1, 2 of [RequestInFlight, Yes, RequestInFlight]"),
+            ("request n3 Y", "promises 1.n1, 2 of [RequestInFlight, Yes, RequestInFlight]"),
+            ("deliver n3>n3 prepare", "promises 1.n1, 2 of [RequestInFlight, Yes, RequestInFlight]"),
+            ("deliver n1>n1 prepare", "promises 1.n1, 2 of [YesInFlight, Yes, RequestInFlight]"),
+            (
+                "deliver n1>n1 promise",
+                "accepted 1.n1:X, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 propose",
+                "accepted 1.n1:X, 2 of [RequestInFlight, YesInFlight, RequestInFlight]",
+            ),
+            ("deliver n1>n1 propose", "accepted 1.n1:X, 2 of [YesInFlight, YesInFlight, RequestInFlight]"),
+            ("deliver n1>n1 accepted", "accepted 1.n1:X, 2 of [Yes, YesInFlight, RequestInFlight]"),
             ("settle", "nothing"),
         ],
     );
@@ -190,15 +253,27 @@ fn a_proposer_knows_who_has_promised_and_who_has_accepted() {
         "cluster multi-paxos nodes=3 seed=1",
         |session| poll(session, 1),
         &[
-            ("request n1 x=1", "promises 1.n1, 2 of [Asked, Asked, Asked]"),
-            ("request n1 x=2", "promises 1.n1, 2 of [Asked, Asked, Asked]"),
-            ("deliver n1>n2 prepare", "promises 1.n1, 2 of [Asked, Coming, Asked]"),
-            ("deliver n2>n1 promise", "promises 1.n1, 2 of [Asked, Yes, Asked]"),
-            ("deliver n1>n1 prepare", "promises 1.n1, 2 of [Coming, Yes, Asked]"),
-            ("deliver n1>n1 promise", "accepted 1, 1.n1:x=1, 2 of [Asked, Asked, Asked]"),
-            ("deliver n1>n2 propose #2", "accepted 1, 1.n1:x=1, 2 of [Asked, Asked, Asked]"),
-            ("deliver n1>n2 propose", "accepted 1, 1.n1:x=1, 2 of [Asked, Coming, Asked]"),
-            ("deliver n1>n1 propose", "accepted 1, 1.n1:x=1, 2 of [Coming, Coming, Asked]"),
+            ("request n1 x=1", "promises 1.n1, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]"),
+            ("request n1 x=2", "promises 1.n1, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n2 prepare", "promises 1.n1, 2 of [RequestInFlight, YesInFlight, RequestInFlight]"),
+            ("deliver n2>n1 promise", "promises 1.n1, 2 of [RequestInFlight, Yes, RequestInFlight]"),
+            ("deliver n1>n1 prepare", "promises 1.n1, 2 of [YesInFlight, Yes, RequestInFlight]"),
+            (
+                "deliver n1>n1 promise",
+                "accepted 1, 1.n1:x=1, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 propose #2",
+                "accepted 1, 1.n1:x=1, 2 of [RequestInFlight, RequestInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n2 propose",
+                "accepted 1, 1.n1:x=1, 2 of [RequestInFlight, YesInFlight, RequestInFlight]",
+            ),
+            (
+                "deliver n1>n1 propose",
+                "accepted 1, 1.n1:x=1, 2 of [YesInFlight, YesInFlight, RequestInFlight]",
+            ),
         ],
     );
 }
@@ -209,11 +284,11 @@ fn a_primary_knows_which_backups_have_its_state() {
         "cluster passive nodes=3 seed=1",
         |session| poll(session, 1),
         &[
-            ("request n1 x=1", "state 1, 3 of [Yes, Asked, Asked]"),
-            ("deliver n1>n2 update", "state 1, 3 of [Yes, Coming, Asked]"),
-            ("deliver n2>n1 update-reply", "state 1, 3 of [Yes, Yes, Asked]"),
-            ("request n1 x=2", "state 2, 3 of [Yes, Asked, Asked]"),
-            ("deliver n1>n3 update", "state 2, 3 of [Yes, Asked, Asked]"),
+            ("request n1 x=1", "state 1, 3 of [Yes, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n2 update", "state 1, 3 of [Yes, YesInFlight, RequestInFlight]"),
+            ("deliver n2>n1 update-reply", "state 1, 3 of [Yes, Yes, RequestInFlight]"),
+            ("request n1 x=2", "state 2, 3 of [Yes, RequestInFlight, RequestInFlight]"),
+            ("deliver n1>n3 update", "state 2, 3 of [Yes, RequestInFlight, RequestInFlight]"),
             ("settle", "nothing"),
         ],
     );
@@ -222,8 +297,8 @@ fn a_primary_knows_which_backups_have_its_state() {
         |session| poll(session, 2),
         &[
             ("fire n2 takeover", "nothing"),
-            ("request n2 x=1", "state 1, 3 of [Asked, Yes, Asked]"),
-            ("deliver n2>n3 update #2", "state 1, 3 of [Asked, Yes, Coming]"),
+            ("request n2 x=1", "state 1, 3 of [RequestInFlight, Yes, RequestInFlight]"),
+            ("deliver n2>n3 update #2", "state 1, 3 of [RequestInFlight, Yes, YesInFlight]"),
         ],
     );
 }
@@ -234,10 +309,19 @@ fn a_coordinator_knows_who_can_do_its_part() {
         "cluster two-phase-commit nodes=4 seed=1",
         |session| poll(session, 1),
         &[
-            ("request n1 n2-=200 n3+=200", "transaction 1, 2 of [Silent, Asked, Asked, Silent]"),
-            ("deliver n1>n3 prepare", "transaction 1, 2 of [Silent, Asked, Coming, Silent]"),
-            ("deliver n3>n1 yes", "transaction 1, 2 of [Silent, Asked, Yes, Silent]"),
-            ("deliver n1>n2 prepare", "transaction 1, 2 of [Silent, No, Yes, Silent]"),
+            (
+                "request n1 n2-=200 n3+=200",
+                "transaction 1, 2 of [NothingInFlight, RequestInFlight, RequestInFlight, NothingInFlight]",
+            ),
+            (
+                "deliver n1>n3 prepare",
+                "transaction 1, 2 of [NothingInFlight, RequestInFlight, YesInFlight, NothingInFlight]",
+            ),
+            (
+                "deliver n3>n1 yes",
+                "transaction 1, 2 of [NothingInFlight, RequestInFlight, Yes, NothingInFlight]",
+            ),
+            ("deliver n1>n2 prepare", "transaction 1, 2 of [NothingInFlight, No, Yes, NothingInFlight]"),
             ("settle", "nothing"),
         ],
     );
@@ -401,18 +485,18 @@ fn status_shows_leaders_candidates_and_nodes_in_doubt() {
         "cluster two-phase-commit nodes=3 seed=1",
         activity,
         &[
-            ("request n1 n2-=1 n3+=1", "Leads Rests Rests"),
-            ("deliver n1>n2 prepare", "Leads Asks Rests"),
-            ("settle", "Leads Rests Rests"),
+            ("request n1 n2-=1 n3+=1", "Leading Following Following"),
+            ("deliver n1>n2 prepare", "Leading Campaigning Following"),
+            ("settle", "Leading Following Following"),
         ],
     );
     check(
         "cluster paxos nodes=3 seed=1",
         activity,
         &[
-            ("request n1 X", "Asks Rests Rests"),
-            ("settle", "Knows Knows Knows"),
-            ("crash n1", "Down Knows Knows"),
+            ("request n1 X", "Campaigning Following Following"),
+            ("settle", "Decided Decided Decided"),
+            ("crash n1", "Down Decided Decided"),
         ],
     );
 }

@@ -148,7 +148,7 @@ pub fn notes(cx: Context<'_>) -> Vec<String> {
         && verdicts.report.error.is_none()
     {
         let report = &verdicts.report;
-        let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text())), &catalog.comma());
+        let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text)), &catalog.comma());
         let values = [("sizes", join(&report.sizes, ", ").into()), ("untried", untried.into())];
         notes.push(catalog.fill("algorithm.scope", &values));
     }
