@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-#[path = "src/lesson/index/corpus.rs"]
+#[path = "src/teaching/lesson/index/corpus.rs"]
 mod corpus;
 #[allow(dead_code, reason = "only the program searches an index")]
-#[path = "src/lesson/index/postings.rs"]
+#[path = "src/teaching/lesson/index/postings.rs"]
 mod postings;
-#[path = "src/model/source_files.rs"]
+#[path = "src/util/source_files.rs"]
 mod source_files;
-#[path = "src/lesson/index/words.rs"]
+#[path = "src/teaching/lesson/index/words.rs"]
 mod words;
 
 fn main() -> io::Result<()> {
@@ -18,7 +18,7 @@ fn main() -> io::Result<()> {
     for folder in ["lessons", "assets"] {
         println!("cargo::rerun-if-changed={folder}");
     }
-    // For `IS_OPTIMIZED` in `src/search/background.rs`.
+    // For `IS_OPTIMIZED` in `src/util/background.rs`.
     let opt_level = env::var("OPT_LEVEL").expect("Cargo sets it");
     println!("cargo::rustc-env=OPT_LEVEL={opt_level}");
 
@@ -30,7 +30,7 @@ fn main() -> io::Result<()> {
     index_lessons()
 }
 
-/// Writes the index for `src/lesson/index.rs`. Building it in the program would delay the first key of a search.
+/// Writes the index for `src/teaching/lesson/index.rs`. Building it in the program would delay the first key of a search.
 fn index_lessons() -> io::Result<()> {
     let mut lessons = Vec::new();
     for chapter in paths_in(Path::new("lessons"))?.iter().filter(|path| path.is_dir()) {

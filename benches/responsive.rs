@@ -25,10 +25,10 @@ use std::time::{Duration, Instant};
 use stopwatch::Stopwatch;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::i18n::Language;
-use synod::lesson::{Page, library};
 use synod::session::Session;
 use synod::session::show::VIEW_NAMES;
 use synod::storage::settings::Settings;
+use synod::teaching::lesson::{Page, library};
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address, bindings, update, view};
 use synod::tui::home::navigation;
@@ -158,7 +158,7 @@ fn practice(player: &mut Player) {
         player.restart(protocol);
         player.time("open", |state| address::open(state, &format!("practice={protocol}")));
 
-        for _ in 0..synod::practice::CASES {
+        for _ in 0..synod::teaching::practice::CASES {
             while player.state.screens.practice().unwrap().is_finding_case() {
                 std::thread::sleep(TICK);
                 player.tick();

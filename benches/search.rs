@@ -12,7 +12,7 @@
     reason = "a benchmark may stop where it stands"
 )]
 
-#[path = "../tests/library/protocol/oracle/mod.rs"]
+#[path = "../tests/library/search/oracle/mod.rs"]
 mod oracle;
 
 use oracle::Relation;

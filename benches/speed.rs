@@ -14,15 +14,15 @@ use std::sync::atomic::AtomicUsize;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
 use synod::diagram::Visibility;
-use synod::measure::Plan;
+use synod::experiments::measure::Plan;
 use synod::model::{
     ClientReply, Clients, CommandResult, Datum, Event, EventTime, NodeId, RandomSource, ReadMode, ReadResult,
     Store, Ticket,
 };
-use synod::practice::{Aftermath, Consequence, Pool, rules};
 use synod::search;
 use synod::session::Session;
 use synod::sim::Simulation;
+use synod::teaching::practice::{Aftermath, Consequence, Pool, rules};
 
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();

@@ -12,7 +12,7 @@
 
 use std::hint::black_box;
 use std::time::Instant;
-use synod::tradeoffs::{Experiment, Run, Setting, question, questions};
+use synod::experiments::tradeoffs::{Experiment, Run, Setting, question, questions};
 
 const REPEATS: usize = 5;
 

@@ -1,4 +1,4 @@
-//! File access and stored data: settings, saved runs and the lab journal.
+//! File access and stored data: settings, and the journals of the lab.
 //!
 //! This is the only module below the front ends that touches files. Without the `terminal` feature, [`files`]
 //! keeps them in memory.
@@ -7,5 +7,4 @@ pub(crate) mod comments;
 pub mod files;
 pub mod journal;
 pub(crate) mod lines;
-pub mod save;
 pub mod settings;

@@ -2,9 +2,9 @@
 
 use crate::i18n::{self, Language};
 use crate::model::decoding::decode;
-use crate::model::source_files::is_source;
 use crate::model::{Diagnostic, ErrorKind};
 use crate::storage::files;
+use crate::util::source_files::is_source;
 use std::collections::BTreeMap;
 use std::path::Path;
 

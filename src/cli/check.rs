@@ -8,24 +8,24 @@
 //! search. The result is called its `CheckReport`. A `LessonProblem` is a position in the file with a `Diagnostic` in its field
 //! `trouble`, whose kind is told by the catalog key of its message.
 
+mod problem_printer;
+
 use super::report::{self, CommandResult};
+use crate::experiments::measure::in_parallel;
 use crate::i18n::MessageCatalog;
-use crate::lesson::check::cross_references::{self, LessonToCheck};
-use crate::lesson::check::{self, CheckReport, CompletedSearch, TestedConclusion};
-use crate::lesson::file::{LessonFile, LessonProblem};
-use crate::lesson::{Lesson, library, read::MAX_BYTES};
-use crate::measure::in_parallel;
 use crate::model::decoding::decode;
 use crate::model::{Diagnostic, ErrorKind};
 use crate::search;
 use crate::session::describe;
 use crate::storage::files;
-use fault_printer::{ProblemPrinter, Severity};
+use crate::teaching::lesson::check::cross_references::{self, LessonToCheck};
+use crate::teaching::lesson::check::{self, CheckReport, CompletedSearch, TestedConclusion};
+use crate::teaching::lesson::file::{LessonFile, LessonProblem};
+use crate::teaching::lesson::{Lesson, library, read::MAX_BYTES};
+use problem_printer::{ProblemPrinter, Severity};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
-
-mod fault_printer;
 
 /// Few lessons are checked at the same time, because each may need the memory of a search.
 const MAX_THREADS: usize = 2;

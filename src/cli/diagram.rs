@@ -6,10 +6,10 @@ use super::report::{self, CommandResult};
 use super::script::{LineReader, open_output, protocol_and_script};
 use crate::diagram::export::{Export, Format};
 use crate::i18n::MessageCatalog;
-use crate::model::text::parse_number;
 use crate::model::{Diagnostic, UiText};
 use crate::sim::script::ScriptCommand;
-use crate::tui::lab::figure;
+use crate::tui::lab::picture::figure;
+use crate::util::text::parse_number;
 use std::ops::RangeInclusive;
 
 /// The default of Mermaid's `maxTextSize`, which GitHub uses.

@@ -7,7 +7,7 @@ use super::report::{self, CommandResult};
 use super::usage;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
-use crate::model::text::join;
+use crate::util::text::join;
 use clap::{Arg, Command};
 use layout::{HelpItem, plain_text};
 use pages::{GROUPS, MORE, PAGES, Page};

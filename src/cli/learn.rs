@@ -5,20 +5,20 @@ use super::check::lessons_in;
 use super::report::{self, CommandResult, Failure};
 use super::{is_dumb, lab, learn_plain};
 use crate::catalog::{self, Setup};
+use crate::experiments::tradeoffs;
 use crate::i18n::{Language, MessageCatalog};
-use crate::lesson::file::LessonProblem;
-use crate::lesson::groups;
-use crate::lesson::library::{self, library};
-use crate::lesson::{Lesson, Runner, template};
-use crate::model::text::{join, parse_number};
 use crate::model::{Diagnostic, ErrorKind, UiText, UsageError};
-use crate::progress::course;
-use crate::progress::record::Progress;
 use crate::session::CommandError;
 use crate::storage::files;
 use crate::storage::settings::Settings;
-use crate::tradeoffs;
+use crate::teaching::lesson::file::LessonProblem;
+use crate::teaching::lesson::groups;
+use crate::teaching::lesson::library::{self, library};
+use crate::teaching::lesson::{Lesson, Runner, template};
+use crate::teaching::progress::course;
+use crate::teaching::progress::record::Progress;
 use crate::tui::lesson::{self, reload};
+use crate::util::text::{join, parse_number};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -160,7 +160,7 @@ fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure>
         return load_lesson(progress.next_among(&ids));
     }
     if !is_path(name)
-        && let Err(error) = crate::lesson::lesson(name)
+        && let Err(error) = crate::teaching::lesson::lesson(name)
     {
         return Err(with_matches(error, name).into());
     }
@@ -205,7 +205,7 @@ fn is_finished(lesson: &Lesson, progress: &Progress) -> bool {
 /// Loads a lesson by its id or its file name. Of the faults in a file, only the first is reported.
 pub(super) fn load_lesson(name: &str) -> Result<LoadedLesson, Failure> {
     if is_built_in(name) || !is_path(name) {
-        return Ok(LoadedLesson { lesson: crate::lesson::lesson(name)?, file: None });
+        return Ok(LoadedLesson { lesson: crate::teaching::lesson::lesson(name)?, file: None });
     }
 
     let bytes = files::read(name)?;

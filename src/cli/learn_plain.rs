@@ -11,14 +11,14 @@
 use super::report::{CommandResult, Failure, Output};
 use super::script::LineReader;
 use crate::i18n::MessageCatalog;
-use crate::lesson::markup::{Block, plain};
-use crate::lesson::{Page, Runner, runner::ParagraphKind};
 use crate::model::lookalike::fold_to_ascii;
-use crate::model::text::{join, parse_number};
 use crate::model::{Event, Facts, UiText};
-use crate::progress::store::ProgressStore;
 use crate::session::{CommandError, describe};
 use crate::sim::script::resolve::command_of;
+use crate::teaching::lesson::markup::{Block, plain};
+use crate::teaching::lesson::{Page, Runner, runner::ParagraphKind};
+use crate::teaching::progress::store::ProgressStore;
+use crate::util::text::{join, parse_number};
 use std::sync::Arc;
 
 mod ending;

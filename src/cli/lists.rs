@@ -11,16 +11,16 @@ use super::report::{self, CommandResult, Failure};
 use crate::catalog;
 use crate::expr::fact_table;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
-use crate::lesson::course;
-use crate::lesson::library::LessonCard;
-use crate::lesson::tracks::{self, TrackStep};
-use crate::lesson::{index, library};
-use crate::model::text::join;
 use crate::model::{BugEffect, FactSignature, InjectedBug, Profile, UiText};
-use crate::progress::record::Progress;
-use crate::progress::status::LessonStatus;
 use crate::storage::settings::Settings;
+use crate::teaching::lesson::course;
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::lesson::tracks::{self, TrackStep};
+use crate::teaching::lesson::{index, library};
+use crate::teaching::progress::record::Progress;
+use crate::teaching::progress::status::LessonStatus;
+use crate::util::text::join;
+use crate::util::text_layout::width;
 use serde_json::{Value, json};
 
 /// The named protocol, or else all of them.

@@ -1,10 +1,10 @@
 //! `synod learn QUESTION --plain`, which prints the figures and the conclusion of a trade-off.
 
 use super::report::{self, CommandResult};
+use crate::experiments::tradeoffs::{Fault, Figure, FinishedRun, Question, seconds};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{Alignment, table, wrap};
 use crate::model::UiText;
-use crate::tradeoffs::{Fault, Figure, FinishedRun, Question, seconds};
+use crate::util::text_layout::{Alignment, table, wrap};
 
 pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandResult {
     let language = catalog.language;

@@ -5,7 +5,7 @@ use super::external_server::{self, HandledSignals};
 use super::report::{CommandResult, Failure, INVALID_INPUT, UNDECIDED, print_error};
 use super::{is_dumb, lab};
 use crate::catalog::{self, DEFAULT_PROTOCOL};
-use crate::grader::levels;
+use crate::checkers::grader::levels;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
 use crate::storage::settings::Settings;

@@ -5,10 +5,11 @@ use super::external_server::{self, HandledSignals};
 use super::report::{CommandResult, Failure, INTERRUPTED, Output, ProgressLine, UNDECIDED, replace_file};
 use super::script;
 use crate::catalog::Setup;
+use crate::experiments::what_if::wording;
+use crate::experiments::what_if::{Budget, WhatIf, WhatIfReport, has_retries};
 use crate::i18n::MessageCatalog;
-use crate::session::{Session, what_if};
+use crate::session::Session;
 use crate::storage::files::AtomicFile;
-use crate::what_if::{Budget, WhatIf, WhatIfReport, has_retries};
 use signal_hook::consts::SIGINT;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -117,7 +118,7 @@ fn search(
         if progress_line.is_visible() {
             progress_line.suggest_release(catalog);
             progress_line
-                .update(&catalog.fill("what-if.searching", &what_if::count_arguments(&report.safety)));
+                .update(&catalog.fill("what-if.searching", &wording::count_arguments(&report.safety)));
         }
     }
 }

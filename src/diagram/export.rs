@@ -2,10 +2,10 @@
 
 use super::logs::LogFigure;
 use super::sequence::Sequence;
-use crate::history::History;
 use crate::i18n::MessageCatalog;
 use crate::model::NodeNamesGuard;
 use crate::session::Session;
+use crate::sim::history::History;
 use std::ops::RangeInclusive;
 use std::path::Path;
 

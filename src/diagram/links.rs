@@ -1,8 +1,8 @@
 //! Groups the cut and the slow links by the node that they have in common.
 
 use super::Diagram;
-use crate::model::text::grouped;
 use crate::model::{NodeId, NodeSet};
+use crate::util::text::grouped;
 
 /// More groups than this are listed in one row, and not drawn in a row each.
 const MAX_DRAWN: usize = 3;

@@ -5,15 +5,15 @@
 use super::export::canvas::{self, Anchor, Canvas, Point, text_width};
 use super::export::spelling::{ascii_punctuation, mermaid_diagram, mermaid_text, padded, with_short_values};
 use super::overview;
-use crate::history::History;
-use crate::history::reader::HistoryReader;
-use crate::history::timeline::Timeline;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::overview::{CardKind, NodeRow, NodeTable, ReplacedEntry, Tile};
-use crate::model::text::{escape_controls, join};
 use crate::model::{NodeId, UiText};
 use crate::sim::Step;
+use crate::sim::history::History;
+use crate::sim::history::reader::HistoryReader;
+use crate::sim::history::timeline::Timeline;
+use crate::util::text::{escape_controls, join};
+use crate::util::text_layout::width;
 
 /// The columns of the node table that are shown before the entries.
 const STATE_COLUMNS: [&str; 6] = ["role", "term", "view", "promise", "accepted", "balance"];

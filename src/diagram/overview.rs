@@ -5,10 +5,10 @@
 //! the log index that the table must keep in view.
 
 use crate::catalog;
-use crate::history::{History, MomentId};
+use crate::explain::pseudocode::ChangedCheck;
 use crate::model::overview::{NodeTable, Overview, OverviewInput};
 use crate::model::{AnyEnvelope, Facts};
-use crate::pseudocode::ChangedCheck;
+use crate::sim::history::{History, MomentId};
 
 mod recent;
 mod slots;

@@ -4,13 +4,13 @@
 //! [`result`]. The lab draws the rows that are visible. [`text`], [`svg`] and [`mermaid`] write a whole [`Sequence`].
 
 use super::hue;
-use crate::account::{Form, StepDescriber};
-use crate::history::History;
-use crate::history::timeline::Timeline;
+use crate::explain::step::{Form, StepDescriber};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{Activity, AnyEnvelope, AnyInFlight, Event, Facts, MessageId, NodeId, NodeSet, UiText};
 use crate::sim::Step;
+use crate::sim::history::History;
+use crate::sim::history::timeline::Timeline;
 use outline::{Outline, Span};
 use std::ops::RangeInclusive;
 

@@ -24,7 +24,8 @@ use super::syntax::{
 };
 use super::value::Value;
 use super::{MAX_TOKENS, fact_table};
-use crate::model::{Diagnostic, ErrorKind, FactSignature, NodeId, Profile, text};
+use crate::model::{Diagnostic, ErrorKind, FactSignature, NodeId, Profile};
+use crate::util::text;
 use std::collections::BTreeSet;
 
 /// The maximum nesting depth, well within a thread's stack size.

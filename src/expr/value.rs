@@ -4,8 +4,8 @@
 //! states.
 
 use crate::model::facts::NodeFacts;
-use crate::model::text::join;
 use crate::model::{ABSENT_TEXT, AnyInFlight, Ballot, Datum, Entries, NodeId};
+use crate::util::text::join;
 use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;

@@ -2,8 +2,8 @@
 //! come from the catalog.
 
 use super::{Language, MessageCatalog, arguments};
-use crate::model::text::escape_controls;
 use crate::model::{Diagnostic, UiText};
+use crate::util::text::escape_controls;
 use std::error::Error;
 use std::fmt;
 

@@ -13,8 +13,8 @@ use super::arguments::{self, is_list, is_singular};
 use super::template::{self, Format};
 use crate::model::labels::{self, BALANCE_KEY, READ_PREFIX};
 use crate::model::rule::EXPECTED_RULE_TEXT;
-use crate::model::text::parse_number;
 use crate::model::{Datum, Reason, UiText};
+use crate::util::text::parse_number;
 
 /// Sections that describe a run. They show commands as diagrams do: `+20` for `balance+=20`.
 const RUN_SECTIONS: [&str; 11] = [

@@ -4,7 +4,7 @@
 //! lesson may be written in any other language too, which gets the next free index when it is first seen.
 
 use super::MessageCatalog;
-use crate::model::source_files::is_source;
+use crate::util::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use std::collections::BTreeMap;
 use std::sync::{OnceLock, RwLock};

@@ -13,8 +13,8 @@
 //! A method that returns `None` has no special phrase, and the value is then printed in its usual form.
 
 use super::MessageCatalog;
-use crate::model::text::{join, parse_number};
 use crate::model::{ABSENT_TEXT, Ballot, Datum, Log, labels};
+use crate::util::text::{join, parse_number};
 
 /// The arguments that hold the value of a slot.
 const SLOT_VALUES: [&str; 7] = ["value", "decided", "command", "wish", "one", "two", "other"];

@@ -1,9 +1,9 @@
 //! Tests of the catalog syntax, and of a made-up third language that exists only in this build.
 
 use super::{Language, MessageCatalog, language};
-use crate::lesson::markup::plain;
-use crate::lesson::{Page, Runner, check, library};
 use crate::model::{Datum, NodeId, NodeSet};
+use crate::teaching::lesson::markup::plain;
+use crate::teaching::lesson::{Page, Runner, check, library};
 use std::collections::BTreeSet;
 use toml::{Table, Value};
 

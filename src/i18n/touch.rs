@@ -4,8 +4,8 @@
 //! the screen replaces with its buttons. Arguments are filled in later, so what a user has typed stays as it is.
 
 use super::MessageCatalog;
-use super::text_layout::split_at_keys;
 use super::wording::Entry;
+use crate::util::text_layout::split_at_keys;
 use std::collections::BTreeMap;
 
 /// The keys whose names are not a single letter or arrow, and the arguments that hold a key.

@@ -79,7 +79,7 @@ impl Diagnostic {
         input: &str,
         candidates: impl IntoIterator<Item = &'a str>,
     ) -> Diagnostic {
-        self.suggestion = super::text::nearest(input, candidates).map(String::from);
+        self.suggestion = crate::util::text::nearest(input, candidates).map(String::from);
         self
     }
 

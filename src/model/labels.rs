@@ -13,8 +13,8 @@
 //! [`short_command`] makes these labels, [`short_value`] extends them to any value, and [`message_label`] labels a whole message.
 
 use super::store::{normalize_command, split_command};
-use super::text::{escape_controls, join, parse_number};
 use super::{AnyEnvelope, Datum, Entries, NodeId, NodeSet, Profile, Store, UiText};
+use crate::util::text::{escape_controls, join, parse_number};
 
 /// The prefix of an entry that only reads a key.
 pub const READ_PREFIX: &str = "read ";

@@ -6,8 +6,8 @@
 //! To *fold* a text is to replace these characters: `ｎ１→ｎ２` becomes `n1->n2`. A parser works on the folded text, and
 //! [`Rewritten`] maps its errors back to what the user typed.
 
-use super::text::is_control_or_bidi;
 use super::{Datum, Diagnostic};
+use crate::util::text::is_control_or_bidi;
 use std::borrow::Cow;
 use std::sync::Arc;
 use unicode_normalization::char::decompose_compatible;

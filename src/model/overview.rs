@@ -15,8 +15,8 @@ use std::sync::Arc;
 
 mod generic;
 mod observation;
+mod reply_boxes;
 mod rival;
-mod slots;
 mod status;
 mod summary;
 mod table;
@@ -25,8 +25,8 @@ pub(crate) use generic::{generic_changes, log_grid, store_cell, was_just_acknowl
 #[cfg(feature = "screen")]
 pub(crate) use observation::LostEntry;
 pub use observation::Observation;
+pub use reply_boxes::{ReplyBoxGroup, ReplyBoxes, ReplyBoxesState};
 pub(crate) use rival::{Candidacy, RivalStatus};
-pub use slots::{ReplyBoxGroup, ReplyBoxes, ReplyBoxesState};
 pub use status::AwaitedNodes;
 pub(crate) use status::{AwaitedReply, MessagePattern, RoundMessages, Tally, WaitingFor};
 pub use summary::{MinorFact, SummaryFact};

@@ -3,7 +3,7 @@
 //! A node's state says only who has agreed. The replies say more: any of them moves a round to the phase that counts
 //! them, and too many refusals mean that it cannot win. So do too many losses, if it asks only once.
 
-use super::news::is_rejection;
+use super::classify::is_rejection;
 use crate::model::NodeSet;
 use crate::model::overview::{AwaitedReply, OverviewInput, Tally, TrackedRound, WaitingFor};
 

@@ -2,8 +2,8 @@
 
 use super::{Bounds, Granularity};
 use crate::i18n::MessageCatalog;
-use crate::model::text::join;
 use crate::model::{Config, Profile};
+use crate::util::text::join;
 
 /// The catalog keys of the kinds of events that the protocol has, but that no run within these bounds contains.
 fn untried_kinds(bounds: &Bounds, profile: &Profile, config: &Config) -> Vec<&'static str> {

@@ -5,9 +5,9 @@
 
 use super::{CommandError, Listener, Session};
 use crate::catalog::Setup;
-use crate::model::text::join;
 use crate::model::{Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand};
+use crate::util::text::join;
 
 /// The name of the option, the fact and the request for the list of members.
 pub(super) const MEMBERS: &str = "members";

@@ -7,9 +7,9 @@ use super::Session;
 use super::show::view_named;
 use crate::catalog;
 use crate::expr::CompiledExpr;
-use crate::model::text::parse_number;
 use crate::model::{Diagnostic, ErrorKind};
 use crate::sim::parse::canonical_verb;
+use crate::util::text::parse_number;
 
 impl Session {
     /// Replaces the hint of an error with the command that takes the line's words, if there is one.

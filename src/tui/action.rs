@@ -1,14 +1,14 @@
 //! Everything that a key or a click can do, as values. [`update`](crate::tui::app::update) performs them.
 
+use crate::explain::why::question::Question;
 use crate::model::{InjectedBug, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
-use crate::tui::lab::pane::{Pane, Target};
+use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::ThemeName;
 use crate::tui::tradeoffs::command::Command;
-use crate::why::question::Question;
 
 /// A command that a key or a click stands for. What it does may depend on the screen.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,7 +1,7 @@
 //! Moving in a list: the keys that do it, and where they lead. Every list, menu and question uses these, and so do the
 //! pages of the help. The messages in flight are a list too, in the order of their rows.
 
-use crate::diagram::contents::{ShownMessage, likeness};
+use crate::diagram::contents::{ShownMessage, grouping};
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::terminal::KeyCode;
 
@@ -72,7 +72,7 @@ pub(crate) fn by_row<'a, T>(
 ) -> Vec<T> {
     let messages: Vec<Option<&ShownMessage>> = events.iter().map(message_of).collect();
     let fates: Vec<_> = messages.iter().flatten().map(|message| (*message, message.arrives)).collect();
-    let mut likenesses = likeness::of_messages(&fates).into_iter();
+    let mut likenesses = grouping::of_messages(&fates).into_iter();
 
     // A row is where its first event is.
     let mut first_positions = vec![None; fates.len()];

@@ -6,15 +6,15 @@
 
 use crate::diagram::Visibility;
 use crate::diagram::board::{BoardState, ShownParts};
-use crate::lesson::course::Next;
-use crate::lesson::library::LessonCard;
 use crate::model::{DiagramPosition, Facts, NodeId, UiText};
-use crate::practice::{
+use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::practice::{
     Aftermath, Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage,
 };
-use crate::progress::status::lesson_of_rule;
-use crate::search::background::Background;
+use crate::teaching::progress::status::lesson_of_rule;
 use crate::tui::widgets::playback::Playback;
+use crate::util::background::Background;
 use std::sync::Arc;
 use std::time::Duration;
 

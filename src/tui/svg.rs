@@ -4,7 +4,7 @@
 //! Identical rows are defined once for all frames. Colors are CSS classes defined per theme, so the same
 //! image can be dark on screen and light on paper.
 
-use crate::model::text::join;
+use crate::util::text::join;
 use ratatui::buffer::{Buffer, Cell, CellWidth};
 use ratatui::style::{Color, Modifier};
 use std::collections::BTreeMap;

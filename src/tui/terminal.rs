@@ -2,7 +2,7 @@
 
 use super::theme::Depth;
 use crate::model::UiText;
-use crate::sim::{polled, threads};
+use crate::util::{polled, threads};
 use crossterm::Command;
 use crossterm::clipboard::CopyToClipboard;
 use crossterm::event::{

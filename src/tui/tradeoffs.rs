@@ -3,11 +3,11 @@
 //! The time axis has [`SLOTS`] *slots* at every size of the screen, and the cursor moves by one of them. After a change,
 //! both runs are recomputed in slices, one on each tick, so keys never wait and a web page needs no thread.
 
+use crate::experiments::tradeoffs::moment::TimeWindow;
+use crate::experiments::tradeoffs::{DURATION_MS, Experiment, Fault, FinishedRun, Question, Run};
 use crate::i18n::MessageCatalog;
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
-use crate::tradeoffs::moment::TimeWindow;
-use crate::tradeoffs::{DURATION_MS, Experiment, Fault, FinishedRun, Question, Run};
 use command::{Command, MenuKind};
 use std::ops::Range;
 use std::time::Duration;

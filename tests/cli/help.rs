@@ -5,7 +5,7 @@ use crate::common::program::{assert_in_order, run_to_end};
 use crate::common::tier::in_parallel;
 use std::collections::BTreeSet;
 use synod::i18n::Language;
-use synod::i18n::text_layout::width;
+use synod::util::text_layout::width;
 
 /// The commands that `synod --help` lists, with or without their purpose.
 pub fn commands(place: &Place) -> Vec<String> {

@@ -6,8 +6,8 @@ use crate::progress_class::own_lesson;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::lesson::{Lesson, Runner, course};
-use synod::progress::record::Progress;
+use synod::teaching::lesson::{Lesson, Runner, course};
+use synod::teaching::progress::record::Progress;
 
 fn with_lesson(text: &str) -> Place {
     let place = Place::new();

@@ -8,13 +8,13 @@ use crate::common::random::Rng;
 use crate::common::tier::{by_tier, sample};
 use std::sync::Arc;
 use synod::catalog::{Recording, Setup, TraceReader};
-use synod::history::History;
-use synod::history::timeline::Timeline;
 use synod::i18n::Language;
 use synod::model::{AdminCommand, Event, InjectedBug, NodeFacts, NodeId, PartitionGroups, ReadMode, Rule};
 use synod::session::describe;
+use synod::session::trace::trace;
 use synod::sim::Step;
-use synod::trace::trace;
+use synod::sim::history::History;
+use synod::sim::history::timeline::Timeline;
 
 #[allow(dead_code, reason = "the tests do not call its `main`")]
 #[path = "../../examples/student_raft.rs"]

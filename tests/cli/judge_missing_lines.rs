@@ -4,8 +4,8 @@ use crate::common::tier::{by_tier, in_parallel, sample};
 use crate::judge::{own, setup, student, written};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
+use synod::checkers::judge::verdict;
 use synod::i18n::Language;
-use synod::judge::verdict;
 
 /// The verdict and the report of a trace with one run.
 pub fn verdict_of(lines: &[impl AsRef<str>]) -> (&'static str, String) {

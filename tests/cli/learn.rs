@@ -4,8 +4,8 @@ use crate::common::program::{assert_in_order, run, synod, synod_in};
 use crate::common::tier::sample;
 use std::path::Path;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library::{LessonCard, library};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library::{LessonCard, library};
 
 /// A learner's input in `kill-a-leader`: two hands-on tasks, and a wrong answer.
 const LEADER: &str = "crash n3

@@ -110,9 +110,9 @@ fn the_readmes_lead_to_the_handlers_that_they_name() {
 
 #[test]
 fn the_readmes_count_what_is_inside() {
-    let lessons = synod::lesson::library().len();
-    let course = synod::lesson::course::route().count();
-    let tradeoffs = synod::tradeoffs::questions().len();
+    let lessons = synod::teaching::lesson::library().len();
+    let course = synod::teaching::lesson::course::route().count();
+    let tradeoffs = synod::experiments::tradeoffs::questions().len();
     for (_, text) in READMES.map(page) {
         let list: String = text.lines().filter(|line| line.starts_with("- **")).collect();
         let counts: Vec<usize> = list.split(|ch: char| !ch.is_ascii_digit()).flat_map(str::parse).collect();
@@ -125,8 +125,8 @@ fn each_subject_leads_to_lessons_that_exist() {
     let (_, text) = page("docs/reference/course.md");
     let (_, table) = text.split_once("| Subject | Lessons |").unwrap();
     for id in table.split("\n\n").next().unwrap().split('`').skip(1).step_by(2) {
-        let is_lesson = synod::lesson::library().iter().any(|card| card.id == id);
-        assert!(is_lesson || synod::tradeoffs::question(id).is_some(), "{id}");
+        let is_lesson = synod::teaching::lesson::library().iter().any(|card| card.id == id);
+        assert!(is_lesson || synod::experiments::tradeoffs::question(id).is_some(), "{id}");
     }
 }
 
@@ -153,9 +153,11 @@ fn the_two_week_unit_assigns_each_lesson_after_its_prerequisites() {
     let (unit, _) = rest.split_once("\n## ").unwrap();
 
     let mut taken = Vec::new();
-    for card in unit.split('`').filter_map(|id| synod::lesson::library().iter().find(|card| card.id == id)) {
+    for card in
+        unit.split('`').filter_map(|id| synod::teaching::lesson::library().iter().find(|card| card.id == id))
+    {
         assert!(card.requires.iter().all(|id| taken.contains(&id)), "{} needs {:?}", card.id, card.requires);
         taken.push(&card.id);
     }
-    assert!(synod::lesson::course::route().all(|card| taken.contains(&&card.id)));
+    assert!(synod::teaching::lesson::course::route().all(|card| taken.contains(&&card.id)));
 }

@@ -4,7 +4,7 @@ use crate::commands::Place;
 use serde_json::Value;
 use std::sync::atomic::AtomicUsize;
 use synod::catalog::{Setup, protocol};
-use synod::measure::{MeasureError, Plan, Values};
+use synod::experiments::measure::{MeasureError, Plan, Values};
 
 /// A write, and the time until its client gets the response.
 const WRITE: &str = "cluster passive nodes=3 seed=1\nrequest n1 x=1\nrun 100ms\n";

@@ -2,8 +2,8 @@
 
 use crate::common::program::{ProcessOutput, run};
 use std::path::Path;
-use synod::lesson::library;
-use synod::progress::record::Progress;
+use synod::teaching::lesson::library;
+use synod::teaching::progress::record::Progress;
 
 /// Files that the release wrote, when `raft-replicate` still included `raft-commit`.
 const BEGUN: &str = include_str!("../fixtures/progress/unsplit-begun.toml");
@@ -74,7 +74,7 @@ fn finishing_the_first_half_today_leaves_the_second_to_do() {
 #[test]
 fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
     for (id, tasks) in released_lessons() {
-        let old = synod::lesson::lesson(id).unwrap();
+        let old = synod::teaching::lesson::lesson(id).unwrap();
         let place = |task: &str| {
             let file = BEGUN
                 .replace("raft-replicate", id)
@@ -98,7 +98,7 @@ fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
 fn every_released_outage_keeps_its_pages_and_the_place_of_its_question() {
     for line in RELEASED_OUTAGES.lines().skip(1) {
         let (name, pages) = line.split_once(' ').unwrap();
-        let outage = synod::lesson::lesson(name).unwrap();
+        let outage = synod::teaching::lesson::lesson(name).unwrap();
         for page in pages.split(' ') {
             let index = outage.task(page.trim_end_matches('?'));
             let is_question = index.map(|index| !outage.tasks[index].options.is_empty());

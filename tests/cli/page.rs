@@ -119,7 +119,7 @@ fn all_answers_are_a_page_to_revise_from() {
         at("Raft: leader election</h2>") < at("What is a split vote")
             && at("What is a split vote") < at("Raft: log replication</h2>")
     );
-    assert_eq!(page.matches("class=\"answer\"").count(), 2 * synod::lesson::library().len());
+    assert_eq!(page.matches("class=\"answer\"").count(), 2 * synod::teaching::lesson::library().len());
     assert!(!page.contains("://") && !page.contains("[["), "it needs no network, and has no marks");
     assert_ne!(place.synod(&["page", "--revise", "quorum"]).code, Some(0));
 }

@@ -3,9 +3,9 @@
 use crate::common::program::isolated_command;
 use std::path::PathBuf;
 use std::process::{Output, Stdio};
-use synod::lesson::library::library;
-use synod::progress::record::{LessonRecord, Progress};
-use synod::progress::store::ProgressStore;
+use synod::teaching::lesson::library::library;
+use synod::teaching::progress::record::{LessonRecord, Progress};
+use synod::teaching::progress::store::ProgressStore;
 use tempfile::TempDir;
 
 struct Place(TempDir);

@@ -3,8 +3,8 @@
 use crate::commands::Place;
 use crate::common::program::assert_in_order;
 use serde_json::{Value, json};
-use synod::lesson::course;
-use synod::progress::record::{LessonRecord, Progress};
+use synod::teaching::lesson::course;
+use synod::teaching::progress::record::{LessonRecord, Progress};
 
 /// A teacher's own lesson: the example of the manual.
 pub fn own_lesson() -> &'static str {
@@ -113,7 +113,7 @@ fn lessons_takes_the_course_and_chapters_and_defaults_to_what_was_started() {
     assert_eq!(ids(&[]), ["kill-a-leader", "paxos-duel", "failover/replacing-a-leader"]);
     let route: Vec<String> = course::route().map(|card| card.id.clone()).collect();
     assert_eq!(ids(&["--lessons", "course,quorum"]), route);
-    let groups = synod::lesson::library().iter().filter(|card| card.chapter == "groups");
+    let groups = synod::teaching::lesson::library().iter().filter(|card| card.chapter == "groups");
     assert_eq!(ids(&["--lessons", "groups"]), groups.map(|card| card.id.clone()).collect::<Vec<_>>());
 }
 

@@ -2,7 +2,7 @@
 
 use crate::commands::Place;
 use std::collections::BTreeMap;
-use synod::progress::record::{LessonRecord, Progress};
+use synod::teaching::progress::record::{LessonRecord, Progress};
 
 const TEMPLATE: &str = include_str!("../fixtures/v0.12.0/my-own.toml");
 

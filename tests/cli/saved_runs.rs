@@ -6,9 +6,9 @@ use crate::commands::Place;
 use crate::common::folders::paths_in;
 use serde_json::{Map, Value, json};
 use synod::i18n::Language;
-use synod::lesson::playthrough::Playthrough;
-use synod::lesson::{Lesson, template};
 use synod::session::Session;
+use synod::teaching::lesson::playthrough::Playthrough;
+use synod::teaching::lesson::{Lesson, template};
 
 /// A fixture's name, its format, its script and its result.
 fn fixtures() -> Vec<(String, String, String, Value)> {

@@ -1,6 +1,6 @@
 //! The architecture page, the groups of modules in `lib.rs` and the imports agree.
 
-use crate::source::{library_sources, module, root, without_tests};
+use crate::source::{LAYERS, library_sources, module, root, without_tests};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn read(file: &str) -> String {
@@ -26,35 +26,29 @@ fn the_table_of_modules_has_the_groups_of_lib_rs() {
     let page = read("docs/architecture.md");
     let rows = page.lines().skip_while(|line| !line.starts_with("| Module | Group |")).skip(2);
 
-    let mut listed = BTreeMap::new();
+    let mut listed = Vec::new();
     for row in rows.take_while(|line| line.starts_with('|')) {
         let cells: Vec<&str> = row.split('|').map(str::trim).collect();
-        for name in cells[1].split(", ") {
-            listed.insert(name.trim_matches('`').to_string(), cells[2].to_string());
-        }
+        listed.push((cells[1].trim_matches('`').to_string(), cells[2].to_string()));
     }
-    assert_eq!(listed, groups());
+    assert!(listed.iter().rev().map(|(name, _)| name).eq(LAYERS), "the order differs: {listed:?}");
+    assert_eq!(BTreeMap::from_iter(listed), groups());
 }
 
 #[test]
-fn the_first_page_of_the_api_lists_each_documented_module_in_its_group() {
+fn the_first_page_of_the_api_lists_each_module_in_its_group() {
     let source = read("src/lib.rs");
     let rows = source.lines().skip_while(|line| !line.starts_with("//! | Group |")).skip(2);
 
-    let mut listed = BTreeMap::new();
+    let mut listed = Vec::new();
     for row in rows.take_while(|line| line.starts_with("//! |")) {
         let cells: Vec<&str> = row.split('|').map(str::trim).collect();
         for link in cells[3].split(", ") {
-            listed.insert(link.trim_matches(['[', '`', ']']).to_string(), cells[1].to_string());
+            listed.push((link.trim_matches(['[', '`', ']']).to_string(), cells[1].to_string()));
         }
     }
-
-    let mut documented = groups();
-    documented.retain(|name, _| {
-        let declaration = format!("pub mod {name};");
-        source.contains(&declaration) && !source.contains(&format!("#[doc(hidden)]\n{declaration}"))
-    });
-    assert_eq!(listed, documented);
+    assert!(listed.iter().map(|(name, _)| name).eq(LAYERS), "the order differs: {listed:?}");
+    assert_eq!(BTreeMap::from_iter(listed), groups());
 }
 
 #[test]

@@ -36,7 +36,7 @@ pub fn of_lab() -> Vec<String> {
     keys.extend(catalog.all().map(|(key, _)| key).filter(has_text));
     let short_help = help_lines().map(|line| format!("{}-short", line.description));
     keys.extend(short_help.filter(|key| catalog.has(key)));
-    let absent = synod::lesson::library().iter().map(|card| format!("home.absent-{}", card.id));
+    let absent = synod::teaching::lesson::library().iter().map(|card| format!("home.absent-{}", card.id));
     keys.extend(absent.filter(|key| catalog.has(key)));
     let featured_bugs = PROTOCOLS.iter().flat_map(|entry| featured::of(entry.profile));
     keys.extend(featured_bugs.map(|bug| bug.consequence().key.into_owned()));

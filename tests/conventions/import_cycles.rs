@@ -129,7 +129,7 @@ fn arrows_between_files() -> Arrows {
     for (own, text) in &files {
         let others = imports(own, without_tests(text), &files).into_iter();
         // Elsewhere, a module may still import from its parents.
-        let counts_parents = own[0] == "linearizability";
+        let counts_parents = own.starts_with(&module("src/checkers/client_log.rs"));
         let counts = |other: &Module| other != own && (counts_parents || !own.starts_with(other));
         arrows.insert(own.clone(), others.filter(counts).collect());
     }
@@ -183,8 +183,8 @@ fn protocols_and_their_shared_modules_form_no_cycle() {
     assert!(found.is_empty(), "these modules import each other in cycles: {found:#?}");
 
     // No file imports this one, so it closes a cycle only among whole modules.
-    files.insert(module("src/protocol/raft/new.rs"), [module("src/protocol/news.rs")].into());
-    assert_eq!(cycles(&arrows_within("protocol", &files)), ["protocol/news -> protocol/raft"]);
+    files.insert(module("src/protocol/raft/new.rs"), [module("src/protocol/classify.rs")].into());
+    assert_eq!(cycles(&arrows_within("protocol", &files)), ["protocol/classify -> protocol/raft"]);
 }
 
 /// The shortest chain of imports from a module back to itself, rotated to start at its first name.

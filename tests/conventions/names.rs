@@ -60,7 +60,7 @@ const KINDS: &[Kind] = &[
         held_by: &["violation.guarantee", "guarantee.id"],
     },
     Kind {
-        names: |profile| synod::practice::all_rules(profile.name).map(|rule| rule.name).collect(),
+        names: |profile| synod::teaching::practice::all_rules(profile.name).map(|rule| rule.name).collect(),
         after: &["Rung::new(", ".practices(", "COURSE_RULES:&[&str]=&"],
         held_by: &[],
     },

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
-use synod::i18n::text_layout::width;
 use synod::i18n::{Language, MessageCatalog};
+use synod::util::text_layout::width;
 
 const NARROWEST_COLUMN: usize = 28;
 /// The parts of a wording that are never a result in the lab.

@@ -3,10 +3,10 @@
 
 use serde_json::{Value, json};
 use std::path::Path;
-use synod::progress::store::FILE as PROGRESS;
 use synod::storage::files;
 use synod::storage::journal::move_to_new_number;
 use synod::storage::journal::stored::{Standing, least_needed_first};
+use synod::teaching::progress::store::FILE as PROGRESS;
 use synod::tui::app::{self, State};
 use synod::tui::home::navigation::refresh_home;
 

@@ -1,6 +1,6 @@
 //! The programming languages in which learners can write a server: how its file is named, and how it is run.
 
-use crate::model::text::{camel_case, capitalized};
+use crate::util::text::{camel_case, capitalized};
 /// A language with its name on the command line.
 #[derive(Debug)]
 pub struct ProgramLanguage {

@@ -6,7 +6,7 @@
 use super::locked;
 use crate::cli::report::print_error;
 use crate::model::UiText;
-use crate::model::text::clip;
+use crate::util::text::clip;
 use serde::de::IgnoredAny;
 use std::collections::BTreeMap;
 use std::io::Read;

@@ -1,7 +1,7 @@
 //! Lays out help texts for the width of the terminal.
 
 use crate::cli::report::stdout_columns;
-use crate::i18n::text_layout::{width, wrap};
+use crate::util::text_layout::{width, wrap};
 
 /// The width of help that does not go to a terminal.
 const DEFAULT_COLUMNS: usize = 80;

@@ -12,7 +12,7 @@ use super::pages::Page;
 use super::topics;
 use crate::cli::usage;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::wrap;
+use crate::util::text_layout::wrap;
 use clap::Command;
 use clap_mangen::Man;
 use std::io;

@@ -4,14 +4,14 @@ use super::argument_row;
 use super::layout::HelpItem;
 use crate::catalog::{self as protocols, PROTOCOLS, shown_name};
 use crate::cli::usage;
-use crate::history::MAX_MOMENTS;
 use crate::i18n::MessageCatalog;
-use crate::model::text::join;
 use crate::model::{Datum, Profile};
 use crate::session::show::{VIEW_NAMES, displayed_view_name, verb_purpose, view_named};
+use crate::sim::history::MAX_MOMENTS;
 use crate::sim::parse::canonical_verb;
 use crate::sim::script::ALL_FORMS;
 use crate::tui::lab::keys::help_lines;
+use crate::util::text::join;
 
 struct Topic {
     name: &'static str,

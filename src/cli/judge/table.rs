@@ -1,12 +1,12 @@
 //! Prints the verdicts on a directory of traces as text.
 
 use super::students::{Grades, Row};
+use crate::checkers::judge::problems::Severity;
+use crate::checkers::judge::verdict::VerdictKind;
 use crate::cli::report::{CommandResult, Output};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{Alignment, table};
-use crate::judge::problems::Severity;
-use crate::judge::verdict::VerdictKind;
-use crate::model::text::escape_controls;
+use crate::util::text::escape_controls;
+use crate::util::text_layout::{Alignment, table};
 use std::collections::BTreeMap;
 
 /// The catalog keys of the word that stands for a wrong trace in the table, and of its line in the legend.

@@ -2,13 +2,13 @@
 
 use super::{Flow, PlainLesson, command_for_key};
 use crate::cli::report::Failure;
-use crate::lesson::course::{self, Next, pages};
-use crate::lesson::library::LessonCard;
-use crate::lesson::sheet::SheetItem;
-use crate::lesson::{Page, Runner};
 use crate::model::UiText;
 use crate::model::lookalike::fold_to_ascii;
-use crate::progress::score::Score;
+use crate::teaching::lesson::course::{self, Next, pages};
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::lesson::sheet::SheetItem;
+use crate::teaching::lesson::{Page, Runner};
+use crate::teaching::progress::score::Score;
 
 impl PlainLesson {
     pub(super) fn end_lesson(&mut self) -> Result<(), Failure> {

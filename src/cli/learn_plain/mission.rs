@@ -1,17 +1,17 @@
-//! A [mission](crate::lesson::mission) in plain text. Script commands and a few words take the place of the lab's keys.
+//! A [mission](crate::teaching::lesson::mission) in plain text. Script commands and a few words take the place of the lab's keys.
 
 use super::{Flow, Hint, PlainLesson};
 use crate::cli::report::Failure;
-use crate::history::MomentId;
-use crate::lesson::Runner;
-use crate::lesson::markup::{Block, plain};
-use crate::lesson::runner::Suggestion;
 use crate::model::UiText;
 use crate::model::lookalike::fold_to_ascii;
 use crate::session::{CommandError, Session, describe};
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
-use crate::sim::tasks::block_on;
+use crate::teaching::lesson::Runner;
+use crate::teaching::lesson::markup::{Block, plain};
+use crate::teaching::lesson::runner::Suggestion;
+use crate::util::tasks::block_on;
 use std::mem::take;
 
 /// The words for keys that can be typed as they are. The others need a node, a message or a value.

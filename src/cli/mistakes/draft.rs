@@ -12,9 +12,9 @@ use super::slot::{ArgumentPosition, slot_for, takes};
 use super::synonyms::{is_argument_label, options_called};
 use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS};
 use crate::i18n::Language;
-use crate::lesson::{course, library};
 use crate::model::Profile;
-use crate::model::text::{nearest, parse_number};
+use crate::teaching::lesson::{course, library};
+use crate::util::text::{nearest, parse_number};
 use clap::Command;
 use std::path::Path;
 
@@ -203,7 +203,8 @@ impl<'a> Draft<'a> {
 
         // A misspelled id is left to the error message, which suggests the right spelling.
         let ids = library::library().iter().map(|card| card.id.as_str());
-        let questions = crate::tradeoffs::questions().iter().map(|question| question.id.as_str());
+        let questions =
+            crate::experiments::tradeoffs::questions().iter().map(|question| question.id.as_str());
         let is_nearly_an_id = nearest(&query, ids.chain(questions)).is_some();
         if self.unplaced.is_empty()
             || is_nearly_an_id

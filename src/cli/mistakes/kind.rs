@@ -2,12 +2,12 @@
 
 use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS, SCHEMA};
 use crate::cli::external_server::{LANGUAGES, ProgramLanguage};
-use crate::lesson::library::library;
 use crate::model::decoding::decode;
-use crate::model::text::{nearest, parse_number};
 use crate::session::incidents;
 use crate::sim::parse::{first_word, is_blank};
 use crate::storage::files;
+use crate::teaching::lesson::library::library;
+use crate::util::text::{nearest, parse_number};
 use std::ffi::OsStr;
 use std::path::Path;
 

@@ -10,8 +10,8 @@ use super::line::{Line, find_option, quoted};
 use super::synonyms::commands_called;
 use crate::cli::help::topics;
 use crate::i18n::Language;
-use crate::model::text::{join, parse_number};
 use crate::sim::parse::canonical_verb;
+use crate::util::text::{join, parse_number};
 use clap::Command;
 
 /// The commands to try, in this order, for words that the typed command does not take.

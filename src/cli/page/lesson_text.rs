@@ -12,8 +12,8 @@
 //! | `aim` | A condition that the learner must reach |
 //! | `options`, `answers` | The options of a question, before and after it is answered |
 
-use crate::lesson::format::TaskKind;
-use crate::lesson::{Page, Runner, markup::Block, sheet::TextRole};
+use crate::teaching::lesson::format::TaskKind;
+use crate::teaching::lesson::{Page, Runner, markup::Block, sheet::TextRole};
 use minijinja::{Value, context};
 
 /// What the text of a step needs to know beyond the lesson.

@@ -2,9 +2,9 @@
 
 use super::DiagramRenderer;
 use crate::i18n::Language;
-use crate::lesson::markup::plain;
-use crate::lesson::tracks::{self, ExamAnswer};
-use crate::model::text::grouped;
+use crate::teaching::lesson::markup::plain;
+use crate::teaching::lesson::tracks::{self, ExamAnswer};
+use crate::util::text::grouped;
 use minijinja::{Value, context};
 
 const PAGE: &str = include_str!("../../../assets/templates/html/revise.html");

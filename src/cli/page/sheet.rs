@@ -8,8 +8,8 @@
 //! run, with one row for each branch. A *moment* is the id of a state in the run's history.
 
 use super::picture::PictureMarkup;
-use crate::history::{History, MomentId};
 use crate::i18n::{Language, MessageCatalog};
+use crate::sim::history::{History, MomentId};
 use minijinja::{Value, context};
 use serde::Serialize;
 

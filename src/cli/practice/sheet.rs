@@ -8,17 +8,17 @@
 //! are the table of the state that it starts from. The *key* is the part of the exam with the solutions. The values in
 //! `context!` have the names that `sheet.html` uses.
 
-use crate::account::{StepDescriber, StepDescription};
 use crate::cli::page::{languages_from, render};
 use crate::diagram::overview;
+use crate::explain::step::{StepDescriber, StepDescription};
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::text::join;
 use crate::model::{Diagnostic, Event, Facts};
-use crate::practice::{
-    Consequence, ExampleRun, Givens, Pool, Question, Rule, elsewhere as case_with_harm, rule as node_rule,
-};
 use crate::session::describe;
 use crate::sim::Step;
+use crate::teaching::practice::{
+    Consequence, ExampleRun, Givens, Pool, Question, Rule, elsewhere as case_with_harm, rule as node_rule,
+};
+use crate::util::text::join;
 use minijinja::{Value, context};
 use siphasher::sip::SipHasher13;
 use std::hash::Hasher;

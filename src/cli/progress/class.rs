@@ -5,11 +5,11 @@ use super::formats::{csv_field, for_spreadsheets, json_text};
 use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{self, Alignment, wrap};
 use crate::model::UiText;
-use crate::model::text::{escape_controls, join};
-use crate::progress::record::Progress;
 use crate::session::describe;
+use crate::teaching::progress::record::Progress;
+use crate::util::text::{escape_controls, join};
+use crate::util::text_layout::{self, Alignment, wrap};
 use serde_json::{Value, json};
 
 /// The width at which the text of a question is wrapped.

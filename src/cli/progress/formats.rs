@@ -2,7 +2,7 @@
 //! spreadsheet or a terminal do anything.
 
 use crate::model::lookalike::fold_char;
-use crate::model::text::{escape_controls, join};
+use crate::util::text::{escape_controls, join};
 
 /// Formats JSON, and also escapes the control characters that JSON allows but terminals act on.
 pub fn json_text(value: &serde_json::Value) -> String {

@@ -1,9 +1,9 @@
 //! What the class report counts for one student.
 
 use super::assignment::AssignedLesson;
-use crate::progress::record::Progress;
-use crate::progress::score::Score;
-use crate::progress::status::LessonStatus;
+use crate::teaching::progress::record::Progress;
+use crate::teaching::progress::score::Score;
+use crate::teaching::progress::status::LessonStatus;
 use std::collections::BTreeSet;
 
 /// The figures of one lesson, or their sums. Like the score that students see, they leave out guesses.

@@ -3,9 +3,9 @@
 use super::learner_name;
 use crate::cli::folders::paths_in;
 use crate::model::Diagnostic;
-use crate::model::text::escape_controls;
-use crate::progress::record::Progress;
-use crate::progress::store::{FILE, read_progress_file};
+use crate::teaching::progress::record::Progress;
+use crate::teaching::progress::store::{FILE, read_progress_file};
+use crate::util::text::escape_controls;
 use std::path::{Path, PathBuf};
 
 /// How many directories deep a student's own directory is searched.

@@ -6,15 +6,16 @@
 
 use super::grading::{Grader, TestFailure, start_server};
 use super::results::{LevelRow, Outcome, Results};
+use crate::checkers::grader::cases::FailedCase;
+use crate::checkers::grader::cluster::{self, PartialServer};
 use crate::cli::external_server;
 use crate::cli::report::{Failure, ProgressLine};
 use crate::cli::what_if::Table;
-use crate::grader::cases::FailedCase;
-use crate::grader::cluster::{self, PartialServer};
+use crate::experiments::what_if::wording;
+use crate::experiments::what_if::{self as engine, Budget, FailingRun, WhatIfReport};
 use crate::i18n::argument_text;
 use crate::model::ExternalProgram;
-use crate::session::{Session, what_if};
-use crate::what_if::{self as engine, Budget, FailingRun, WhatIfReport};
+use crate::session::Session;
 use std::sync::Arc;
 
 /// The limit of steps in the search for the consequences of a mistake, for which the learner waits.
@@ -71,7 +72,7 @@ impl Grader<'_> {
         let report = cluster::test(self.suite.protocol, program, budget, |report| {
             if progress_line.is_visible() {
                 progress_line
-                    .update(&self.catalog.fill("try.searching", &what_if::count_arguments(&report.safety)));
+                    .update(&self.catalog.fill("try.searching", &wording::count_arguments(&report.safety)));
             }
             !external_server::is_cancelled()
         });
@@ -101,8 +102,8 @@ impl Grader<'_> {
 
     /// The verdicts on safety and on progress, each with its label.
     fn verdicts(&self, report: &WhatIfReport) -> [String; 2] {
-        let safety = what_if::safety_verdict(&report.safety, self.catalog);
-        let progress = what_if::progress_verdict(report, self.catalog);
+        let safety = wording::safety_verdict(&report.safety, self.catalog);
+        let progress = wording::progress_verdict(report, self.catalog);
         [
             self.catalog.fill("try.safety", &[("verdict", safety.into())]),
             self.catalog.fill("try.progress", &[("verdict", progress.into())]),
@@ -111,7 +112,7 @@ impl Grader<'_> {
 
     /// What goes wrong in a run, labeled as a matter of safety or of progress.
     fn verdict(&self, finding: &FailingRun) -> String {
-        let text = what_if::describe_failure(finding, self.catalog);
+        let text = wording::describe_failure(finding, self.catalog);
         let key = match finding.failure {
             engine::Failure::WrongStep => return text,
             engine::Failure::Stuck { .. } => "try.progress",
@@ -180,7 +181,7 @@ impl Grader<'_> {
         let key = if report.error.is_some() { "try.no-cluster" } else { "try.no-harm" };
         Ok(Some(Demonstration {
             session,
-            caption: self.catalog.fill(key, &what_if::count_arguments(&report.safety)),
+            caption: self.catalog.fill(key, &wording::count_arguments(&report.safety)),
         }))
     }
 }

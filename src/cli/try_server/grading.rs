@@ -7,19 +7,19 @@
 
 use super::results::{LevelRow, Outcome, Results};
 use crate::catalog;
+use crate::checkers::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
+use crate::checkers::grader::explain;
+use crate::checkers::grader::levels::TestSuite;
+use crate::checkers::grader::runner::{self, LevelResult};
+use crate::checkers::grader::subject::ServerUnderTest;
 use crate::cli::args::TryArguments;
 use crate::cli::external_server::{self, ProgramLanguage, ServerPrograms};
 use crate::cli::report::Failure;
-use crate::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
-use crate::grader::explain;
-use crate::grader::levels::TestSuite;
-use crate::grader::runner::{self, LevelResult};
-use crate::grader::subject::ServerUnderTest;
+use crate::experiments::what_if::FailingRun;
 use crate::i18n::MessageCatalog;
-use crate::model::text::join;
 use crate::model::{ErrorKind, ExternalProgram, ProgramError};
 use crate::sim::Step;
-use crate::what_if::FailingRun;
+use crate::util::text::join;
 use serde_json::json;
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! The results of `synod try`: text as they come in, or one JSON object at the end.
 
 use crate::cli::report::{Failure, Output, stdout_columns};
-use crate::i18n::text_layout::wrap;
+use crate::util::text_layout::wrap;
 use serde_json::{Value, json};
 
 /// The width without a terminal. It is so large that other programs get whole paragraphs as lines.

@@ -4,11 +4,12 @@
 //! fails. It is a *baseline* failure if the unchanged protocol has it too.
 
 use crate::catalog::Setup;
+use crate::experiments::what_if::story::AnnotatedRun;
+use crate::experiments::what_if::wording;
+use crate::experiments::what_if::{FailingRun, Failure, SearchResult, WhatIfReport};
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, NodeId};
-use crate::session::{Session, what_if};
-use crate::what_if::story::AnnotatedRun;
-use crate::what_if::{FailingRun, Failure, SearchResult, WhatIfReport};
+use crate::session::Session;
 use serde_json::{Value, json};
 
 /// The whole report. The fields `script` and `baseline` repeat those of its most important failing run.
@@ -49,7 +50,7 @@ fn failing_run(verdict: &SearchResult, catalog: &MessageCatalog) -> Result<Optio
 /// A failing run, with the script that replays it.
 fn run(finding: &FailingRun, catalog: &MessageCatalog) -> Result<Value, Diagnostic> {
     let mut run = json!({
-        "text": what_if::describe_failure(finding, catalog),
+        "text": wording::describe_failure(finding, catalog),
         "baseline": finding.is_baseline,
         "nodes": finding.setup.config.nodes,
         "events": finding.events.len(),

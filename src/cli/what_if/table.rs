@@ -8,18 +8,18 @@
 //! differs from the unchanged node. A *span* is the range of steps that one row covers. A *helper invariant* is one
 //! that the proof of the unchanged protocol uses, so violating it need not do harm.
 
-use crate::account::{self, StepDescriber};
 use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{Outline, Span};
 use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
-use crate::history::History;
-use crate::history::timeline::Timeline;
+use crate::experiments::what_if::story::{self, AnnotatedRun, AnnotatedStep};
+use crate::experiments::what_if::{self as engine, Action, FailingRun, is_proof_invariant};
+use crate::explain::step::{self, StepDescriber};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{self, Alignment};
 use crate::model::{Event, NodeFacts, UiText};
 use crate::session::Session;
-use crate::what_if::story::{self, AnnotatedRun, AnnotatedStep};
-use crate::what_if::{self as engine, Action, FailingRun, is_proof_invariant};
+use crate::sim::history::History;
+use crate::sim::history::timeline::Timeline;
+use crate::util::text_layout::{self, Alignment};
 
 /// How many steps of a failed recovery are drawn, unless the change acts later.
 const RECOVERY_STEPS: u64 = 16;
@@ -143,7 +143,7 @@ impl Writer<'_> {
         description.step.clear_violations();
         let plain_catalog = self.catalog.language.with_detail(false).catalog();
         let voters = self.finding.setup.config.acceptors().len() as u8;
-        Some(result::of(&description, voters, account::Form::Brief, plain_catalog))
+        Some(result::of(&description, voters, step::Form::Brief, plain_catalog))
     }
 
     /// What a server did in a step, and then how the unchanged node differs.

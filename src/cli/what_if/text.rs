@@ -9,12 +9,12 @@ use crate::cli::args::WhatIfArguments;
 use crate::cli::judge::quoted;
 use crate::cli::report::{Failure, Output, stdout_columns};
 use crate::diagram::export::spelling::ascii_punctuation;
+use crate::experiments::what_if::wording;
+use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, wrap};
 use crate::model::UiText;
-use crate::model::text::join;
-use crate::session::what_if;
-use crate::what_if::{FailingRun, SearchResult, WhatIfReport};
+use crate::util::text::join;
+use crate::util::text_layout::{pad, wrap};
 
 /// The columns of a label such as "Safety", with the space after it.
 const LABEL_WIDTH: usize = 10;
@@ -51,8 +51,8 @@ impl Question {
 
     fn describe_verdict(self, report: &WhatIfReport, catalog: &MessageCatalog) -> String {
         match self {
-            Question::Safety => what_if::safety_verdict(&report.safety, catalog),
-            Question::Progress => what_if::progress_verdict(report, catalog),
+            Question::Safety => wording::safety_verdict(&report.safety, catalog),
+            Question::Progress => wording::progress_verdict(report, catalog),
         }
     }
 
@@ -121,7 +121,7 @@ impl<'a> Printer<'a> {
         } else if verdict.finding.is_some() {
             // The unchanged protocol has this failure too, so it is only mentioned below the answer.
             let answer =
-                self.catalog.fill(question.no_new_failure_key(report), &what_if::count_arguments(verdict));
+                self.catalog.fill(question.no_new_failure_key(report), &wording::count_arguments(verdict));
             self.print_labeled(label, &answer);
             self.print_indented(&description);
         } else {
@@ -170,7 +170,7 @@ impl<'a> Printer<'a> {
         }
 
         if !report.is_finished() {
-            self.print_note(&catalog.fill("what-if.stopped", &what_if::count_arguments(&report.safety)));
+            self.print_note(&catalog.fill("what-if.stopped", &wording::count_arguments(&report.safety)));
         }
 
         let mut untried: Vec<String> = report.untried.iter().map(|kind| catalog.format(&kind.text)).collect();

@@ -2,7 +2,7 @@
 //! names, and write numbers as floats or strings; none of that is a mistake in Raft.
 
 use crate::conformance::parse::spellings::{self, is_same_name};
-use crate::model::text::nearest;
+use crate::util::text::nearest;
 use serde_json::{Map, Value, json};
 
 /// The kind of value that a field has.

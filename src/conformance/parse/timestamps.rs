@@ -1,6 +1,6 @@
 //! Converts the times in a trace to milliseconds, whether they are numbers in any unit or dates as text.
 
-use crate::model::dates::{self, EPOCH};
+use crate::util::dates::{self, EPOCH};
 use jiff::civil::Date;
 
 const HOUR_MS: f64 = 3_600_000.0;

@@ -5,9 +5,9 @@ use crate::diagram::contents::Card;
 use crate::diagram::contents::Tally;
 use crate::diagram::map::MIN_FRAMED_CARD;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{width, wrap};
 use crate::model::NodeId;
 use crate::model::overview::NodeTable;
+use crate::util::text_layout::{width, wrap};
 
 /// The columns that a card needs besides a line of text: its left and its right edge.
 const EDGE_COLUMNS: u16 = 2;

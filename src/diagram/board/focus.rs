@@ -2,9 +2,9 @@
 //!
 //! A *leftover* is a message in flight that the page has not sent, and that its task will not deliver or drop.
 
-use crate::account::belongs_to_heartbeat;
-use crate::history::timeline::Timeline;
+use crate::explain::step::belongs_to_heartbeat;
 use crate::model::{AnyEnvelope, MessageId};
+use crate::sim::history::timeline::Timeline;
 
 /// Something that a lesson names in `hide` or `in_flight`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

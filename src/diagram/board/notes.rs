@@ -4,9 +4,9 @@ use super::shards::Resharding;
 use super::story::{Phrase, StoryState};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
-use crate::model::text::join;
 use crate::model::{Datum, Facts, NodeSet, UiText, Violation};
 use crate::model::{NodeId, Request};
+use crate::util::text::join;
 
 /// Some nodes that a lesson names together, such as a majority.
 #[derive(Clone, Debug)]
@@ -74,7 +74,7 @@ impl Notes {
     pub fn violation(&self, columns: usize, catalog: &MessageCatalog) -> Option<String> {
         let guarantee = self.violated.first()?;
         let whole = describe_violation(guarantee, catalog);
-        let fits = crate::i18n::text_layout::width(&whole) <= columns;
+        let fits = crate::util::text_layout::width(&whole) <= columns;
         Some(if fits { whole } else { catalog.get(&format!("guarantee.{guarantee}.plain")).into() })
     }
 

@@ -2,15 +2,15 @@
 
 use super::focus::Part;
 use super::{BoardState, ShownParts};
-use crate::account::acknowledges_heartbeat;
 use crate::diagram::animation::AnimatedMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::{TrailRow, Viewpoint};
-use crate::history::timeline::Timeline;
-use crate::history::{History, MomentId};
+use crate::explain::step::acknowledges_heartbeat;
 use crate::model::{Event, Facts};
-use crate::protocol::news::is_rejection;
+use crate::protocol::classify::is_rejection;
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 

@@ -7,13 +7,13 @@ use super::{BoardState, ShownParts, cards};
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
 use crate::diagram::contents::Card;
-use crate::diagram::contents::likeness;
+use crate::diagram::contents::grouping;
 use crate::diagram::links;
 use crate::diagram::map;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::overview::{CardKind, GridColumn, NodeTable, RoundState, StateColumn};
 use crate::model::{Facts, NodeId, NodeSet};
+use crate::util::text_layout::width;
 use std::collections::BTreeSet;
 
 const MAX_TRACKER_ROWS: u16 = 2;
@@ -78,7 +78,7 @@ impl LaneRows {
     fn of(diagram: &Diagram, state: &BoardState) -> LaneRows {
         let messages: Vec<_> = state.in_flight(diagram).map(|message| (message, ())).collect();
         let shared: BTreeSet<usize> =
-            likeness::of_messages(&messages).iter().map(|found| found.row).collect();
+            grouping::of_messages(&messages).iter().map(|found| found.row).collect();
 
         let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
         let notes =

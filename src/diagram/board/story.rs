@@ -1,8 +1,8 @@
 //! The words of a lesson's story, which let a board show who asks for what: `you: deposit $20` instead of `+20`.
 
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::text::distinct;
 use crate::model::{Facts, NodeFacts, labels};
+use crate::util::text::distinct;
 use std::sync::Arc;
 
 /// Stands for the stored number in [`LessonStory::value`].

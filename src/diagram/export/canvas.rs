@@ -3,8 +3,8 @@
 //! A drawing has no style sheet, script or external reference, because slide and office programs ignore those.
 
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
-use crate::model::text::{escape_markup, join};
+use crate::util::text::{escape_markup, join};
+use crate::util::text_layout::width;
 
 /// A position or a size in pixels.
 pub(crate) type Point = (f32, f32);

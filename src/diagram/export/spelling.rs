@@ -1,8 +1,8 @@
 //! How exported diagrams write a text: shortened, in ASCII, in a column, and in Mermaid.
 
-use crate::i18n::text_layout::width;
-use crate::model::text::{clip, escape_controls};
 use crate::model::{MAX_NODES, NodeId};
+use crate::util::text::{clip, escape_controls};
+use crate::util::text_layout::width;
 
 /// A word with more characters is a value or the name of a node. As many remain of it as in a log entry.
 const MAX_WORD_CHARS: usize = 24;

@@ -1,8 +1,8 @@
 //! The messages of the last steps, which tell an overview what the nodes have since forgotten.
 
-use crate::history::{History, Moment, MomentId};
 use crate::model::overview::RecentStep;
 use crate::model::{AnyEnvelope, MessageId};
+use crate::sim::history::{History, Moment, MomentId};
 use std::iter::successors;
 use std::sync::Arc;
 

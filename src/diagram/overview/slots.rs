@@ -4,10 +4,10 @@
 //! deliveries tell both. Full slots stay while only further replies arrive, so they survive the rest of their phase.
 
 use super::recent::RecentMessages;
-use crate::history::{History, Moment, MomentId};
 use crate::model::overview::{ReplyBoxes, RoundMessages, TrackedRound, WaitingFor};
 use crate::model::{AnyEnvelope, Event, NodeId};
-use crate::protocol::news::is_rejection;
+use crate::protocol::classify::is_rejection;
+use crate::sim::history::{History, Moment, MomentId};
 use std::iter::successors;
 
 /// The number of steps that are searched for replies.

@@ -1,13 +1,13 @@
 //! The message column of a sequence diagram: a message, a client's request or a timer.
 
+use crate::explain::why::causal_history::about_message;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tile;
-use crate::model::text::{clip, escape_controls};
 use crate::model::{AnyEnvelope, Datum, Event, UiText};
-use crate::protocol::news::has_misleading_term;
+use crate::protocol::classify::has_misleading_term;
 use crate::session::describe;
 use crate::sim::Step;
-use crate::why::past::about_message;
+use crate::util::text::{clip, escape_controls};
 
 /// The maximum number of characters of a label.
 const MAX_CHARS: usize = 56;

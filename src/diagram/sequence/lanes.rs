@@ -10,7 +10,7 @@
 use super::{Arrow, Fate, Mark, NodeEvent, Row};
 use crate::i18n::MessageCatalog;
 use crate::model::NodeId;
-use crate::model::text::distinct;
+use crate::util::text::distinct;
 
 /// A character of the lanes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

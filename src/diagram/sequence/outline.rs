@@ -3,10 +3,10 @@
 //! A step has a row of its own, with two exceptions: a delayed message that is released and at once delivered, and
 //! consecutive steps of heartbeats that change nothing.
 
-use crate::account::is_idle;
-use crate::history::timeline::Timeline;
-use crate::history::{History, MomentId};
+use crate::explain::step::is_idle;
 use crate::model::Event;
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
 use std::ops::RangeInclusive;
 
 /// The moment before the first step.

@@ -4,14 +4,14 @@
 //! them, and adds whether the step has chosen a value or violated a guarantee.
 
 use super::outline::Span;
-use crate::account::event;
-use crate::account::{Form, Sentence, StepDescription, Weight};
-use crate::history::timeline::Timeline;
+use crate::explain::step::event;
+use crate::explain::step::{Form, Sentence, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
-use crate::model::text::join;
 use crate::model::{AnyInFlight, Event, Facts, NodeSet, UiText};
 use crate::sim::DropCause;
+use crate::sim::history::timeline::Timeline;
+use crate::util::text::join;
 
 /// How many clauses are kept at the start and at the end of a long result. Those in the middle are left out.
 const LEADING_CLAUSES: usize = 3;

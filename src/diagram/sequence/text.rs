@@ -4,8 +4,8 @@ use super::Sequence;
 use super::lanes::{Lanes, Symbol};
 use crate::diagram::export::spelling::{ascii_punctuation, padded};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{width, wrap};
-use crate::model::text::{escape_controls, join};
+use crate::util::text::{escape_controls, join};
+use crate::util::text_layout::{width, wrap};
 
 /// The blank columns between two columns of the table.
 const GAP: usize = 2;

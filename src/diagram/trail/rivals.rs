@@ -4,7 +4,7 @@
 use super::shown::TrailRow;
 use crate::model::overview::{Candidacy, Overview, RivalStatus, RoundKind, TrackedRound};
 use crate::model::{Activity, Datum, Facts, MessageId, NodeId};
-use crate::protocol::news;
+use crate::protocol::classify;
 use crate::sim::Step;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -94,7 +94,7 @@ impl Elections {
     pub fn rivals_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, RivalStatus> {
         let messages = facts.messages.iter().map(|flight| &*flight.message);
         messages
-            .filter_map(|message| Some((message.id(), self.rival(news::candidacy(message), facts.step)?)))
+            .filter_map(|message| Some((message.id(), self.rival(classify::candidacy(message), facts.step)?)))
             .collect()
     }
 }

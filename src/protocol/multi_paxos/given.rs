@@ -2,8 +2,8 @@
 
 use super::{Disk, MultiPaxos, NO_OP, Out, SlotValue, Slots};
 use crate::model::NodeId;
-use crate::model::text::parse_number;
 use crate::protocol::plant::{self, PlantError};
+use crate::util::text::parse_number;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 

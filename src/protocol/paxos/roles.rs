@@ -5,9 +5,9 @@
 
 use super::Paxos;
 use crate::model::config::ACCEPTOR_COUNT;
-use crate::model::text::parse_number;
 use crate::model::{Config, Diagnostic, MAX_NODES, NodeFacts, NodeId};
 use crate::protocol::{GivenFields, plant};
+use crate::util::text::parse_number;
 
 /// The number of proposers in the usual exercise.
 const USUAL_PROPOSERS: u8 = 2;

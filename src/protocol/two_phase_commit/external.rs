@@ -10,13 +10,14 @@
 //! node with the program's state. A disk's `fates` are the states of its transactions.
 
 use super::coordinator::{OpenTransaction, commit_result, ticket};
-use super::open_disk::IndexedDisk;
+use super::indexed_disk::IndexedDisk;
 use super::{
     Disk, INQUIRE_TIMER, Message, MessageBody, Out, TransactionState, TwoPhaseCommit, VOTE_TIMEOUT, message,
 };
-use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason, text::parse_number};
+use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
 use crate::protocol::{Effect, RecordedRun};
+use crate::util::text::parse_number;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::sync::Arc;

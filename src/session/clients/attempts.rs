@@ -8,11 +8,11 @@
 
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
-use crate::model::text::clip;
 use crate::model::{Attempt, Facts, NodeId, Request, RequestStatus, UiText, labels};
 use crate::search::exact::NO_OP;
 use crate::search::exact::fate::{Fate, Fates};
 use crate::session::Session;
+use crate::util::text::clip;
 use std::cmp::Reverse;
 
 /// The maximum number of characters of a command in a row.

@@ -7,12 +7,12 @@
 //! ```
 
 use super::attempts::{self, AttemptRow};
+use crate::explain::why::CausalHistory;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{pad, width, wrap};
 use crate::model::overview::Tone;
 use crate::model::{Facts, RequestStatus};
 use crate::session::Session;
-use crate::why::CausalHistory;
+use crate::util::text_layout::{pad, width, wrap};
 
 /// The blanks between two columns.
 const GAP: usize = 2;

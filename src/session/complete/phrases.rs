@@ -5,15 +5,15 @@
 
 use super::{Completer, Suggestion};
 use crate::catalog::{PROTOCOLS, shown_name};
-use crate::history::MomentId;
+use crate::explain::why::{NonEvent, StateLocation};
 use crate::model::{
     AnyEnvelope, AnyInFlight, InjectedBug, MessageId, NodeFacts, NodeId, NodeSet, PartitionGroups, UiText,
 };
 use crate::session::describe;
 use crate::session::show::{VIEWS, displayed_view_name};
+use crate::sim::history::MomentId;
 use crate::sim::parse::canonical_verb;
 use crate::sim::script::{MessageAction, MessageSelector, ScriptCommand};
-use crate::why::{NonEvent, StateLocation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter;
 

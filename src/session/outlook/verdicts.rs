@@ -6,10 +6,10 @@
 //! The start of a long log is settled: nothing can change there any more. Most of it is summarized in a single row.
 
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::{Datum, UiText};
 use crate::search::exact::logs::{self, EntryVerdict};
 use crate::search::exact::{ExactOutlook, Grounds, ItemVerdict, Move, NO_OP, Value, ValueVerdict, acceptors};
+use crate::util::text_layout::width;
 
 /// How many settled indexes or slots keep their rows before the first one that is not settled.
 const MAX_SETTLED: u64 = 20;

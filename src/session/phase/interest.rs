@@ -2,11 +2,11 @@
 
 use super::rejections::Rejection;
 use super::{Planner, can_any_arrive, has_effect};
-use crate::account;
 use crate::catalog;
+use crate::explain::step;
 use crate::model::overview::{OverviewInput, TrackedRound};
 use crate::model::{Activity, AnyEnvelope, Event, Facts};
-use crate::protocol::news::{is_heartbeat, is_reply};
+use crate::protocol::classify::{is_heartbeat, is_reply};
 use crate::sim::DropCause;
 use crate::sim::Step;
 use std::cell::OnceCell;
@@ -53,7 +53,7 @@ impl<'a> PlayedPhase<'a> {
 
     /// Whether a learner would notice some of the phase's steps: they have news, or are more than routine traffic.
     fn is_noticed(&self, steps: &[&Step]) -> bool {
-        let has_news = steps.iter().any(|step| account::is_noticeable(step));
+        let has_news = steps.iter().any(|step| step::is_noticeable(step));
         has_news || steps.iter().any(|step| self.is_more_than_routine(step)) || self.outlives_crash(steps)
     }
 

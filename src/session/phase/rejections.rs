@@ -3,9 +3,9 @@
 //! A log repair takes one rejection for each entry, and a deposed leader on a slow link gets one for each heartbeat. The
 //! first two are shown one by one. Of the others, the screen stops only at the last, directly before something new.
 
-use crate::account;
+use crate::explain::step;
 use crate::model::{Event, NodeId};
-use crate::protocol::news::is_rejection;
+use crate::protocol::classify::is_rejection;
 use crate::sim::Step;
 
 /// How often the same rejection is worth a stop.
@@ -63,7 +63,7 @@ fn is_uneventful(step: &Step) -> bool {
         || before.epoch != after.epoch
         || before.commit_progress() != after.commit_progress()
         || stored.any(|field| (field.differs)(&*before.state, &*after.state));
-    !has_moved_on && step.is_correct() && step.acknowledged.is_empty() && !account::has_bug_acted(step)
+    !has_moved_on && step.is_correct() && step.acknowledged.is_empty() && !step::has_bug_acted(step)
 }
 
 #[cfg(feature = "screen")]

@@ -9,7 +9,7 @@ use crate::model::{Datum, Facts, NodeSet, Request, RequestStatus, UiText, labels
 use crate::search::{self, Bounds, Search, SearchEnd, SearchReport};
 use crate::session::{Session, clients};
 use crate::sim::Simulation;
-use crate::sim::tasks::yield_now;
+use crate::util::tasks::yield_now;
 use std::sync::Arc;
 
 /// The maximum number of states that the search explores.

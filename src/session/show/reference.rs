@@ -3,7 +3,7 @@
 use super::lines;
 use crate::i18n::MessageCatalog;
 use crate::model::{Diagnostic, Facts, NodeFacts, UiText};
-use crate::protocol::news;
+use crate::protocol::classify;
 use crate::session::Session;
 use crate::sim::parse::{self, CommandWords};
 use crate::sim::script::ALL_FORMS;
@@ -21,7 +21,7 @@ impl Session {
         args.expect_end()?;
         self.check_supports_membership().map_err(Diagnostic::new)?;
 
-        let sentences = news::members(&self.facts());
+        let sentences = classify::members(&self.facts());
         Ok(lines(sentences.iter().map(|text| catalog.format(text))))
     }
 }

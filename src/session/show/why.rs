@@ -7,12 +7,15 @@
 //! A *reason* is the record of one rule that a step applied, with its arguments.
 
 use super::lines;
-use crate::account::StepDescription;
+use crate::explain::step::StepDescription;
+use crate::explain::why::{
+    CausalHistory, CausalLink, NonEvent, StateLocation, Subject, WhyAnswer, causal_history,
+};
 use crate::i18n::MessageCatalog;
-use crate::model::{Datum, Diagnostic, FieldPart, MessageId, Reason, Rule, Selector, text::grouped};
+use crate::model::{Datum, Diagnostic, FieldPart, MessageId, Reason, Rule, Selector};
 use crate::session::{Session, describe};
 use crate::sim::{Step, parse};
-use crate::why::{CausalHistory, CausalLink, NonEvent, StateLocation, Subject, WhyAnswer, past};
+use crate::util::text::grouped;
 use std::collections::BTreeSet;
 
 /// The most causes that an answer lists.
@@ -242,8 +245,8 @@ fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Da
 /// equally good reasons wins.
 fn best_reason(step: &Step, subject: &[(&str, Datum)], links: Option<&[CausalLink]>) -> Option<usize> {
     let candidates = step.reasons.iter().enumerate();
-    let relevant =
-        candidates.filter(|(_, reason)| past::concerns(reason, links) && !is_redundant(reason, step));
+    let relevant = candidates
+        .filter(|(_, reason)| causal_history::concerns(reason, links) && !is_redundant(reason, step));
     let (index, _) = relevant.max_by_key(|(_, reason)| rate_fit(reason, subject))?;
     Some(index)
 }

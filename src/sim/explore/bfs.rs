@@ -29,7 +29,7 @@ use crate::model::{Diagnostic, Event};
 use crate::protocol::Protocol;
 use crate::sim::Simulation;
 use crate::sim::cluster::Cluster;
-use crate::sim::threads::for_each_parallel;
+use crate::util::threads::for_each_parallel;
 use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};

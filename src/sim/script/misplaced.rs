@@ -7,8 +7,8 @@
 use super::parse::{Grammar, canonical_verb, first_word, parse};
 use super::{InitialFields, ScriptCommand, abbreviate_log};
 use crate::model::lookalike::fold_to_ascii;
-use crate::model::text::join;
 use crate::model::{Event, NodeId, UiText};
+use crate::util::text::join;
 
 /// What separates commands in a shell.
 const SEPARATORS: [&str; 2] = [";", "&&"];

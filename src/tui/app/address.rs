@@ -4,12 +4,12 @@
 
 use super::screens::Screen;
 use super::{State, own_lesson, store};
-use crate::lesson::file::LessonProblem;
-use crate::lesson::{Lesson, groups, lesson, library};
+use crate::experiments::tradeoffs::question;
 use crate::model::{Diagnostic, UiText};
-use crate::practice::rules;
 use crate::session::migrate::migrate;
-use crate::tradeoffs::question;
+use crate::teaching::lesson::file::LessonProblem;
+use crate::teaching::lesson::{Lesson, groups, lesson, library};
+use crate::teaching::practice::rules;
 use crate::tui::action::UiCommand;
 use crate::tui::home::navigation::{go_home, leave_lab, leave_practice, leave_tradeoffs};
 use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW, STATEMENTS};

@@ -6,13 +6,13 @@
 
 use super::{State, address, notify, own_lesson, store};
 use crate::catalog::Setup;
-use crate::judge::{input, verdict};
+use crate::checkers::judge::{input, verdict};
 use crate::model::decoding::decode;
 use crate::model::{Diagnostic, UiText};
-use crate::progress::record::Progress;
-use crate::progress::store::{FILE, read_for_import};
 use crate::session::Session;
 use crate::storage::files::{self, AtomicFile};
+use crate::teaching::progress::record::Progress;
+use crate::teaching::progress::store::{FILE, read_for_import};
 use crate::tui::home::navigation::show_home;
 use crate::tui::lab::{self, Notice};
 use std::path::Path;

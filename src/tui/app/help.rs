@@ -6,17 +6,17 @@
 use super::State;
 use super::screen_keys::{help_keys, key_label, screen_binding};
 use super::screens::Screen;
-use crate::i18n::text_layout::cut;
 use crate::model::Facts;
-use crate::model::text::grouped;
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LabLayout;
-use crate::tui::lab::{Lab, footer, marks};
+use crate::tui::lab::{Lab, footer, picture::marks};
 use crate::tui::list::{step_clamped, step_of};
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
 use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::paint::{HelpRow, Painter, widest};
+use crate::util::text::grouped;
+use crate::util::text_layout::cut;
 use ratatui::layout::{Rect, Size};
 
 /// The blanks between two columns, and between a key and its description.

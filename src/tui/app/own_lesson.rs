@@ -3,10 +3,10 @@
 //! The last one is stored, so that the home screen can offer it.
 
 use super::State;
-use crate::lesson::file::LessonProblem;
-use crate::lesson::{Lesson, lesson};
 use crate::model::Diagnostic;
 use crate::storage::files;
+use crate::teaching::lesson::file::LessonProblem;
+use crate::teaching::lesson::{Lesson, lesson};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

@@ -1,7 +1,7 @@
 //! What a reload of the web page needs besides the [address](super::address), and which must not be a part of a link.
 
 use super::State;
-use crate::lesson::runner::TurnPosition;
+use crate::teaching::lesson::runner::TurnPosition;
 use crate::tui::{lab, lesson};
 use serde::{Deserialize, Serialize};
 

@@ -9,7 +9,7 @@ use super::screens::Screen;
 use crate::tui::action::{MenuKind, UiCommand};
 use crate::tui::lab::keys::LabAction;
 use crate::tui::lab::overlay::Overlay;
-use crate::tui::lab::pane::Pane;
+use crate::tui::lab::panes::Pane;
 use crate::tui::lab::view;
 use crate::tui::lesson::touch::next_button;
 use crate::tui::widgets::touch::{Item, Look};

@@ -8,7 +8,7 @@ use super::screens::Screen;
 use super::view::MIN_SIZE;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::lab::{marks, view};
+use crate::tui::lab::{picture::marks, view};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
 use crate::tui::{home, lesson, practice, tradeoffs};

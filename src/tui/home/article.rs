@@ -4,13 +4,13 @@
 
 use super::fact_check::{section_title, verdict_name};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
-use crate::lesson::article::{Statement, StatementVerdict, statements};
-use crate::lesson::cards::{LessonCard, card};
-use crate::lesson::sheet::{Click, Compactness, SheetItem, SheetRow, TextRole, lay_out};
+use crate::teaching::lesson::article::{Statement, StatementVerdict, statements};
+use crate::teaching::lesson::cards::{LessonCard, card};
+use crate::teaching::lesson::sheet::{Click, Compactness, SheetItem, SheetRow, TextRole, lay_out};
 use crate::tui::app::State;
 use crate::tui::widgets::paint::{Painter, position_text};
 use crate::tui::widgets::sheet;
+use crate::util::text_layout::width;
 use ratatui::layout::Rect;
 
 /// The minimum width at which the details are beside the list.

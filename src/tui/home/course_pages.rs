@@ -3,9 +3,9 @@
 
 use super::{ARTICLE, CLOSING, SCORE};
 use crate::i18n::MessageCatalog;
-use crate::lesson::course::pages;
-use crate::lesson::library::LessonCard;
-use crate::lesson::sheet::{Compactness, SheetItem, lay_out};
+use crate::teaching::lesson::course::pages;
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::lesson::sheet::{Compactness, SheetItem, lay_out};
 use crate::tui::app::State;
 use crate::tui::widgets::paint::{Painter, below};
 use crate::tui::widgets::sheet;

@@ -3,9 +3,9 @@
 
 use super::{HomeItem, STATEMENTS};
 use crate::i18n::MessageCatalog;
-use crate::lesson::article::{Statement, StatementVerdict, claims};
-use crate::lesson::cards::card;
-use crate::lesson::sheet::{SheetItem, TextRole};
+use crate::teaching::lesson::article::{Statement, StatementVerdict, claims};
+use crate::teaching::lesson::cards::card;
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use std::collections::BTreeMap;
 
 /// The possible answers, each with its key.

@@ -4,10 +4,10 @@
 
 use super::{HIDDEN_BUGS, HomeItem, LAB_MISSIONS, SHORTEST_RUNS};
 use crate::i18n::Language;
-use crate::lesson::course;
-use crate::lesson::library::LessonCard;
-use crate::lesson::mission::solved_key;
-use crate::progress::record::Progress;
+use crate::teaching::lesson::course;
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::lesson::mission::solved_key;
+use crate::teaching::progress::record::Progress;
 use std::sync::OnceLock;
 
 /// A mission in a built-in lesson.

@@ -2,8 +2,8 @@
 
 use super::article;
 use crate::i18n::MessageCatalog;
-use crate::lesson::sheet::{Click, SheetItem, TextRole};
-use crate::lesson::tracks;
+use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
+use crate::teaching::lesson::tracks;
 use crate::tui::app::State;
 use crate::tui::widgets::paint::Painter;
 use ratatui::layout::Rect;

@@ -5,12 +5,12 @@ use super::{
     missions, outages,
 };
 use crate::catalog::PROTOCOLS;
+use crate::experiments::tradeoffs::questions;
 use crate::i18n::MessageCatalog;
-use crate::lesson::index::{self, Document, Found, ItemIndex, Role};
-use crate::lesson::library::library;
 use crate::model::UiText;
 use crate::session::situations;
-use crate::tradeoffs::questions;
+use crate::teaching::lesson::index::{self, Document, Found, ItemIndex, Role};
+use crate::teaching::lesson::library::library;
 use crate::tui::theme::ThemeName;
 use crate::tui::widgets::input::TextInput;
 

@@ -6,9 +6,9 @@
 use super::{
     ARTICLE, CHOICE, CLOSING, HomeItem, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review,
 };
-use crate::lesson::article::statements;
-use crate::lesson::sheet::{SheetItem, TextRole};
-use crate::lesson::{index, tracks};
+use crate::teaching::lesson::article::statements;
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
+use crate::teaching::lesson::{index, tracks};
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};

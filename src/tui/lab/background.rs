@@ -1,12 +1,12 @@
 //! The lab's background work: a long command and the searches, which get their turns between frames.
 
 use super::Lab;
-use super::outlook::OutlookPane;
-use super::poll::WorkStatus;
+use super::panes::outlook::OutlookPane;
+use super::panes::verdicts::VerdictsPane;
 use super::search::SearchTask;
 use super::show::PendingView;
-use super::verdicts::VerdictsPane;
-use crate::search::background::LONG_SEARCH_SECONDS;
+use super::work_status::WorkStatus;
+use crate::util::background::LONG_SEARCH_SECONDS;
 use std::time::Duration;
 
 /// The pause between two slices of a long command, in which keys are read.

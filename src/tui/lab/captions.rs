@@ -3,13 +3,13 @@
 //! A script that goes back makes several branches. `→` follows them in the order of the script.
 
 use super::Lab;
-use crate::history::MomentId;
-use crate::lesson::from_script;
-use crate::model::text::{escape_controls, join};
 use crate::model::{Diagnostic, UiText};
 use crate::session::{CommandError, Session};
+use crate::sim::history::MomentId;
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::from_script;
+use crate::util::text::{escape_controls, join};
 use std::sync::Arc;
 
 /// Begins a comment at the end of an address that holds a [`Passage`]. An ordinary comment would also caption the steps

@@ -1,13 +1,13 @@
 //! What the panes of the lab share while they are drawn.
 
 use super::Lab;
-use super::pane::{Pane, Target};
+use super::panes::{Pane, Target};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::split_at_keys;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::hit_map::ShownPane;
 use crate::tui::widgets::paint::{Painter, TextRow, to_area};
+use crate::util::text_layout::split_at_keys;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 

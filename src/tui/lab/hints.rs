@@ -7,7 +7,7 @@
 //! one are *recorded*, and the hint says which of them will be replayed. During playback it says what the keys do.
 //! Otherwise it suggests one of the [`experiments`] or the next stop of the [`tour`], or it stays empty.
 
-use super::pane::Pane;
+use super::panes::Pane;
 use super::requests::serves;
 use super::{Lab, Notice};
 use crate::model::{Datum, Event, Facts, NodeId, UiText};

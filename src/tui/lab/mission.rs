@@ -1,11 +1,11 @@
-//! What the lab shows of a [mission](crate::lesson::mission). The lesson below the lab keeps track of its goals.
+//! What the lab shows of a [mission](crate::teaching::lesson::mission). The lesson below the lab keeps track of its goals.
 
 use super::{Lab, Notice};
-use crate::history::MomentId;
-use crate::lesson::mission::way::WinningScript;
 use crate::model::Event;
-use crate::search::Background;
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::mission::solver::WinningScript;
+use crate::util::background::Background;
 
 mod by_hand;
 pub(crate) mod hints;

@@ -2,10 +2,10 @@
 
 use super::Lab;
 use super::mission::MissionStatus;
-use crate::lesson::{Lesson, Runner};
+use crate::experiments::tradeoffs::seconds;
 use crate::model::UiText;
 use crate::sim::script::ScriptCommand;
-use crate::tradeoffs::seconds;
+use crate::teaching::lesson::{Lesson, Runner};
 use std::sync::Arc;
 
 #[derive(Debug)]

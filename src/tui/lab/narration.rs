@@ -10,11 +10,11 @@
 //! | The marks on cards and logs, and the bright rows of the trail | The moment at which the key began |
 
 use super::Lab;
-use crate::account::{Explanation, StepContext, StepDescription};
-use crate::history::timeline::Timeline;
-use crate::history::{History, MomentId};
+use crate::explain::step::{Explanation, StepContext, StepDescription};
 use crate::model::{Event, Facts, UiText};
 use crate::sim::Step;
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
 use std::sync::Arc;
 
 /// What a key did.

@@ -3,13 +3,14 @@
 //! Its result is a list of script commands, which is played in a new branch of the history so that the user can step
 //! through it.
 
-use super::poll::WorkStatus;
+use super::work_status::WorkStatus;
 use super::{Lab, Notice};
-use crate::history::MomentId;
 use crate::model::{Diagnostic, UiText};
-use crate::search::{self, Background, Search, SearchReport};
+use crate::search::{self, Search, SearchReport};
 use crate::session::{CommandError, FOUND_BRANCH};
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
+use crate::util::background::Background;
 use std::time::Duration;
 
 pub(super) mod view;

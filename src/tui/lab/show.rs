@@ -2,15 +2,15 @@
 //!
 //! A view that needs a search, such as `dead-end`, is worked out in the background. Any key stops it.
 
-use super::poll::WorkStatus;
+use super::work_status::WorkStatus;
 use super::{Lab, Notice};
-use crate::history::MomentId;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Diagnostic, UiText};
-use crate::search::Background;
-use crate::search::background::run_or_spawn;
 use crate::session::show::ViewPrinter;
+use crate::sim::history::MomentId;
 use crate::sim::script::LocatedText;
+use crate::util::background::Background;
+use crate::util::background::run_or_spawn;
 use std::fmt;
 
 /// A view whose search is running.

@@ -5,13 +5,13 @@
 //! it, and a step of the user's own leaves it.
 
 use super::Lab;
-use crate::account::Sentence;
 use crate::catalog::Setup;
-use crate::history::MomentId;
+use crate::experiments::what_if::FailingRun;
+use crate::explain::step::Sentence;
 use crate::model::{InjectedBug, UiText, Violation};
 use crate::session::situations::{self, Situation};
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
-use crate::what_if::FailingRun;
 use featured::FeaturedBug;
 use std::sync::Arc;
 

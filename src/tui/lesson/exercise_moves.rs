@@ -1,7 +1,7 @@
 //! Keeps the moves in exercises until the program ends, so that leaving a lesson loses none. Nothing is stored.
 
 use super::LessonScreen;
-use crate::lesson::runner::{KeptMoves, Runner};
+use crate::teaching::lesson::runner::{KeptMoves, Runner};
 use std::collections::BTreeMap;
 
 /// The moves by the name of the lesson's record, and then by the id of the task.

@@ -7,10 +7,10 @@ use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::MessageEnd;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, width};
-use crate::lesson::runner::LessonPosition;
-use crate::model::text::join;
+use crate::teaching::lesson::runner::LessonPosition;
 use crate::tui::theme::Theme;
+use crate::util::text::join;
+use crate::util::text_layout::{cut, width};
 
 /// The marks that do not explain themselves, each with the catalog key of its meaning.
 const MARKS: [(Symbol, &str); 5] = [

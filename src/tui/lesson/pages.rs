@@ -3,10 +3,10 @@
 use super::LessonScreen;
 use crate::diagram::board::layout::Fit;
 use crate::i18n::MessageCatalog;
-use crate::lesson::runner::TextRows;
+use crate::teaching::lesson::runner::TextRows;
 
-use crate::lesson::sheet::pages::{paginate, total_rows};
-use crate::lesson::sheet::{SheetItem, SheetRow, TextRole};
+use crate::teaching::lesson::sheet::pages::{paginate, total_rows};
+use crate::teaching::lesson::sheet::{SheetItem, SheetRow, TextRole};
 
 /// The rows of the screen that an explanation leaves: those of the title, a notice and the keys.
 const ROWS_AROUND_EXPLANATION: u16 = 3;

@@ -4,10 +4,10 @@
 
 use super::{WatchedFile, update};
 use crate::i18n::Language;
-use crate::lesson::file::LessonProblem;
-use crate::lesson::{Lesson, Runner};
 use crate::model::{Diagnostic, UiText};
 use crate::storage::files::{self, stamp};
+use crate::teaching::lesson::file::LessonProblem;
+use crate::teaching::lesson::{Lesson, Runner};
 use crate::tui::app::State;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -3,11 +3,11 @@
 use super::LessonScreen;
 use crate::diagram::contents::ShownMessage;
 use crate::i18n::MessageCatalog;
-use crate::lesson::markup::Span;
-use crate::lesson::runner::Runner;
-use crate::lesson::sheet::pages::total_rows;
-use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::session::incidents;
+use crate::teaching::lesson::markup::Span;
+use crate::teaching::lesson::runner::Runner;
+use crate::teaching::lesson::sheet::pages::total_rows;
+use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
 
 impl LessonScreen {
     /// The text below the diagram.

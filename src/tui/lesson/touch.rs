@@ -5,11 +5,11 @@
 //! that is the learner's *turn*, further rows of buttons select a node and act on it.
 
 use super::{CachedLayout, LessonScreen, view};
-use crate::lesson::markup::Block;
-use crate::lesson::runner::TextRows;
-use crate::lesson::runner::{Page, TaskLayout};
-use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::Event;
+use crate::teaching::lesson::markup::Block;
+use crate::teaching::lesson::runner::TextRows;
+use crate::teaching::lesson::runner::{Page, TaskLayout};
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::action::{CodeChoice, LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};

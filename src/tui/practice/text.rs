@@ -5,13 +5,13 @@
 //! in which the learner looks for the harmful answer. Each text is a [`SheetItem`], whose [`TextRole`] decides its style.
 
 use super::{Mistake, Phase, Practice, PracticeMode};
+use crate::explain::inspect::fields_only;
 use crate::i18n::MessageCatalog;
-use crate::inspect::fields_only;
-use crate::lesson::course::Next;
-use crate::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::model::{Datum, NodeSet};
-use crate::practice::{Aftermath, Case, Consequence, NightShift, Round, SABOTAGE_CASES, Sabotage};
 use crate::session::describe;
+use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
+use crate::teaching::practice::{Aftermath, Case, Consequence, NightShift, Round, SABOTAGE_CASES, Sabotage};
 
 /// The tone of the learner's answer if it is wrong.
 const WRONG_ANSWER: TextRole = TextRole::Answer(false);

@@ -5,7 +5,7 @@
 //! do.
 
 use super::{Practice, view};
-use crate::lesson::sheet::TextRole;
+use crate::teaching::lesson::sheet::TextRole;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};

@@ -9,15 +9,14 @@
 //! search. That runs in the background, and [`tick`] collects its result.
 
 use super::{Mistake, MistakeSource, Phase, Practice, PracticeMode, Verdict};
-use crate::lesson::course::Next;
 use crate::model::{Diagnostic, Event, UiText};
-use crate::practice::{
+use crate::session::Session;
+use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::course::Next;
+use crate::teaching::practice::{
     Aftermath, CASES, Case, Consequence, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage,
     all_rules,
 };
-use crate::search::background::{IS_OPTIMIZED, run_or_spawn, spawn};
-use crate::session::Session;
-use crate::sim::script::ScriptCommand;
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
@@ -28,6 +27,7 @@ use crate::tui::lesson;
 use crate::tui::lesson::update::FRAME;
 use crate::tui::list::{step_into, step_wrapping};
 use crate::tui::widgets::playback::Playback;
+use crate::util::background::{IS_OPTIMIZED, run_or_spawn, spawn};
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -8,12 +8,12 @@ use super::{Mistake, Phase, Practice, PracticeMode};
 use crate::diagram::board::sizes::BoardSizes;
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, width};
-use crate::lesson::sheet::{Compactness, SheetItem, SheetRow, TextRole, lay_out};
-use crate::practice::{Givens, SABOTAGE_CASES};
+use crate::teaching::lesson::sheet::{Compactness, SheetItem, SheetRow, TextRole, lay_out};
+use crate::teaching::practice::{Givens, SABOTAGE_CASES};
 use crate::tui::widgets::board::{self, Scene};
 use crate::tui::widgets::paint::{Painter, below, position_text, to_area};
 use crate::tui::widgets::{sheet, tracker};
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use table::Table;
 

@@ -12,11 +12,11 @@
 
 use super::command::Command;
 use super::{SLOT_MS, SLOTS, Tradeoffs};
-use crate::i18n::text_layout::{cut, width};
-use crate::tradeoffs::{DURATION_MS, FinishedRun, Kind, Request, seconds};
+use crate::experiments::tradeoffs::{DURATION_MS, FinishedRun, Kind, Request, seconds};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::Painter;
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::symbols::bar;

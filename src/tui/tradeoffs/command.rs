@@ -1,7 +1,7 @@
 //! The commands that only the screen of a trade-off has.
 
+use crate::experiments::tradeoffs::{Experiment, FaultAction};
 use crate::model::NodeSet;
-use crate::tradeoffs::{Experiment, FaultAction};
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {

@@ -2,8 +2,8 @@
 
 use super::command::{Command, MenuKind};
 use super::{SLOT_MS, Tradeoffs};
+use crate::experiments::tradeoffs::FaultAction;
 use crate::i18n::MessageCatalog;
-use crate::tradeoffs::FaultAction;
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::list::{step_of, step_wrapping};
 use crate::tui::terminal::KeyCode;

@@ -2,9 +2,9 @@
 
 use super::Tradeoffs;
 use super::command::{Command, MenuKind};
+use crate::experiments::tradeoffs::{Design, Experiment, Fault, FaultAction, Setting, Site, Target, seconds};
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeId, NodeSet, UiText};
-use crate::tradeoffs::{Design, Experiment, Fault, FaultAction, Setting, Site, Target, seconds};
 use crate::tui::action::digit_index;
 
 /// The latency of a link that the user slows down.

@@ -1,10 +1,10 @@
 //! The text below the charts, for the terminal, the touch screen and screen readers.
 
 use super::Tradeoffs;
+use crate::experiments::tradeoffs::{Design, Figures, seconds, with_commas};
 use crate::i18n::MessageCatalog;
-use crate::model::text::{distinct, join};
 use crate::model::{ReadMode, UiText};
-use crate::tradeoffs::{Design, Figures, seconds, with_commas};
+use crate::util::text::{distinct, join};
 
 pub(super) struct Paragraph {
     /// Its first words, which stand out.

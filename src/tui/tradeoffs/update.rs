@@ -2,8 +2,8 @@
 
 use super::Tradeoffs;
 use super::command::Command;
+use crate::experiments::tradeoffs::Question;
 use crate::model::Diagnostic;
-use crate::tradeoffs::Question;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::screens::Screen;
@@ -112,7 +112,7 @@ fn open_lab_if_ready(state: &mut State) {
 
 fn open_lesson(state: &mut State) {
     let Some(screen) = state.screens.close_tradeoffs() else { return };
-    let opened = crate::lesson::lesson(&screen.question.lesson).and_then(|lesson| {
+    let opened = crate::teaching::lesson::lesson(&screen.question.lesson).and_then(|lesson| {
         crate::tui::lesson::update::open(state, lesson, None).map_err(|fault| fault.diagnostic)
     });
     if let Err(error) = opened {

@@ -4,14 +4,14 @@ use super::charts::{Charts, design_style, is_free};
 use super::menu::Menu;
 use super::text::{self, Paragraph, Role};
 use super::{Tradeoffs, keys};
-use crate::i18n::text_layout::{cut, width};
-use crate::tradeoffs::{FaultAction, Figure};
+use crate::experiments::tradeoffs::{FaultAction, Figure};
 use crate::tui::action::UiCommand;
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 

@@ -17,13 +17,13 @@ use crate::diagram::board::{BoardState, cards};
 use crate::diagram::board::{NOT_ON_CARDS, StateStyle};
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::UiText;
 use crate::model::overview::StateColumn;
 use crate::model::overview::{NodeRow, NodeTable, QuorumProgress, StateCell};
-use crate::model::text::join;
 use crate::tui::action::UiCommand;
 use crate::tui::widgets::node_table::bands;
+use crate::util::text::join;
+use crate::util::text_layout::width;
 use std::borrow::Cow;
 
 mod notes;

@@ -4,8 +4,8 @@
 //! ▾ client: X no reply                              client: Y waiting ▾
 //! ```
 
-use crate::i18n::text_layout::{cut, width};
 use crate::tui::widgets::paint::Painter;
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};

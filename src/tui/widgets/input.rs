@@ -1,8 +1,8 @@
 //! A line of editable text. `tui-input` does the editing; this module adds the keys, a length limit, placeholders and
 //! scrolling.
 
-use crate::i18n::text_layout::{cut, width};
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
+use crate::util::text_layout::{cut, width};
 use tui_input::{Input, InputRequest};
 
 /// The length at which further input is dropped.

@@ -13,8 +13,8 @@
 
 use super::frame::{SIDES, WINDOW_FRAME};
 use super::paint::{Painter, below, cut_top, widest};
-use crate::i18n::text_layout::{cut, pad, width, wrap};
 use crate::tui::action::UiCommand;
+use crate::util::text_layout::{cut, pad, width, wrap};
 use ratatui::layout::Rect;
 
 /// The rows for the items of a list that is filtered by typing.

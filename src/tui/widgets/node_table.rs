@@ -13,10 +13,10 @@
 
 use super::paint::{self, Painter, Wording};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, width};
 use crate::model::overview::{NodeRow, NodeTable, StateCell, StateColumn, Tone};
 use crate::model::{NodeId, NodeSet};
 use crate::tui::theme::Theme;
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::ops::Range;

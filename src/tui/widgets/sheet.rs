@@ -1,4 +1,4 @@
-//! Draws the text of a page of a lesson or of practice, which [`crate::lesson::sheet`] has laid out in rows.
+//! Draws the text of a page of a lesson or of practice, which [`crate::teaching::lesson::sheet`] has laid out in rows.
 //!
 //! Each row has a [`TextRole`], which says what kind of text it is and decides its style:
 //!
@@ -16,8 +16,8 @@
 //! its *hue*, the number of the color that the node has in the diagram.
 
 use super::paint::Painter;
-use crate::lesson::markup::Style as TextStyle;
-use crate::lesson::sheet::{Click, SheetRow, TextRole};
+use crate::teaching::lesson::markup::Style as TextStyle;
+use crate::teaching::lesson::sheet::{Click, SheetRow, TextRole};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::Theme;
 use ratatui::layout::Rect;

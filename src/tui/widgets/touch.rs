@@ -10,7 +10,7 @@
 //! ```
 
 use crate::i18n::MessageCatalog;
-use crate::lesson::markup::{Block, Span};
+use crate::teaching::lesson::markup::{Block, Span};
 use crate::tui::action::{Binding, UiCommand};
 use serde::{Serialize, Serializer};
 

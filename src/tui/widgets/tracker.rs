@@ -9,12 +9,12 @@
 
 use super::paint::{Painter, Wording, widest};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::pad;
 use crate::model::UiText;
 use crate::model::overview::{
     AwaitedReply, ReplyBoxGroup, ReplyBoxes, ReplyBoxesState, RoundKind, RoundState, TrackedRound,
 };
 use crate::tui::theme::Theme;
+use crate::util::text_layout::pad;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use std::borrow::Cow;

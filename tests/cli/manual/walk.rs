@@ -1,4 +1,4 @@
-//! Follows a guide key by key. The manual's tests and `examples/gallery` share this file, so a guide's pictures show what
+//! Follows a guide key by key. The manual's tests and `tools/gallery` share this file, so a guide's pictures show what
 //! its keys do.
 //!
 //! | In the page | Effect |

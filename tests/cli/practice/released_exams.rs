@@ -89,7 +89,7 @@ fn every_rule_and_protocol_has_released_exams() {
     for format in ["--json", "--sheet"] {
         let exams = released_exams().filter(|exam| exam.arguments.contains(&format));
         let topics: BTreeSet<&str> = exams.map(|exam| exam.arguments[0]).collect();
-        for rule in synod::practice::all_rules("") {
+        for rule in synod::teaching::practice::all_rules("") {
             assert!(topics.contains(rule.name) && topics.contains(rule.protocol), "{format}: {rule:?}");
         }
     }

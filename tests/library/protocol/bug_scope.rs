@@ -6,13 +6,13 @@
 
 use crate::common::random::Rng;
 use crate::common::tier::{by_tier, in_parallel, sample};
-use crate::protocol::pseudocode::{random_event, transcript_runs};
+use crate::explain::pseudocode::{random_event, transcript_runs};
 use crate::protocol::transcripts::folder;
 use std::collections::BTreeSet;
 use synod::catalog::{PROTOCOLS, protocol};
+use synod::explain::pseudocode::{LineId, Pseudocode};
 use synod::i18n::Language;
 use synod::model::{AnyEnvelope, Event, InjectedBug, Profile};
-use synod::pseudocode::{LineId, Pseudocode};
 use synod::session::Session;
 use synod::sim::{Simulation, Step};
 

@@ -6,8 +6,8 @@ use crate::common::tier::{by_tier, sample};
 use synod::catalog::{self, Setup};
 use synod::model::{BugEffect, Event, MinimalCounterexample, NodeId, Profile};
 use synod::session::Session;
+use synod::session::trace;
 use synod::sim::parse;
-use synod::trace;
 
 /// The number and the length of random runs.
 const SEEDS: u64 = by_tier(3, 24);

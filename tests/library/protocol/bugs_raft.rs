@@ -11,7 +11,7 @@ use synod::catalog;
 use synod::model::{AdminCommand, Event, InjectedBug};
 use synod::search::{self, Search, SearchEnd};
 use synod::session::Session;
-use synod::trace;
+use synod::session::trace;
 
 const MOVES: usize = 200;
 const CASES: u32 = by_tier(1, 24);

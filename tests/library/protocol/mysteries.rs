@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use synod::catalog::Setup;
-use synod::lesson::format::{Lesson, TaskKind};
-use synod::lesson::library::{LessonCard, files, library};
 use synod::session::{CommandError, Session};
+use synod::teaching::lesson::format::{Lesson, TaskKind};
+use synod::teaching::lesson::library::{LessonCard, files, library};
 
 /// The lessons with a hidden injected bug.
 fn mysteries() -> Vec<Arc<Lesson>> {

@@ -1,7 +1,7 @@
 //! Creates the transcripts of a new injected bug from its shortest run, with and without the bug.
 
-use crate::protocol::counterexamples::{searched, setting, start};
 use crate::protocol::transcripts::folder;
+use crate::search::counterexamples::{searched, setting, start};
 use std::fs::write;
 use synod::model::{BugEffect, MinimalCounterexample, Profile};
 use synod::search;

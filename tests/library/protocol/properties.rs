@@ -7,7 +7,7 @@
 use crate::common::options::each_turned_on;
 use crate::common::sessions::session;
 use crate::common::tier::{FULL, by_tier};
-use crate::protocol::reference_checker::ReferenceChecker;
+use crate::search::reference_checker::ReferenceChecker;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -18,8 +18,8 @@ use std::sync::Arc;
 use synod::catalog::{self, Setup};
 use synod::model::{Activity, AdminCommand, Datum, Event, Link, NodeId, NodeSet, PartitionGroups};
 use synod::session::Session;
+use synod::session::trace;
 use synod::sim::{Step, parse};
-use synod::trace;
 
 /// The events in a schedule, and the schedules for a property.
 const MOVES: usize = 300;

@@ -2,7 +2,7 @@
 
 use crate::common::random::Rng;
 use crate::common::tier::by_tier;
-use crate::session::explanations::{play, run, shows};
+use crate::explain::explanations::{play, run, shows};
 use synod::diagram::overview;
 use synod::model::Event;
 use synod::model::overview::RoundState;

@@ -12,11 +12,11 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, OnceLock};
 use synod::catalog::{self, PROTOCOLS, Setup};
+use synod::explain::why::{CausalHistory, NonEvent, Subject};
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::{Diagnostic, InjectedBug, Profile, UiText};
 use synod::session::{CommandError, Outcome, Session, describe};
 use synod::sim::{Step, parse};
-use synod::why::{CausalHistory, NonEvent, Subject};
 
 /// A catalog that shows each sentence as its key and values. Only joining words are real; for rules in explanations,
 /// the name is enough.

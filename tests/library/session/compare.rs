@@ -6,12 +6,12 @@ use crate::common::sessions::session;
 use crate::session::twin::{FORGOTTEN, holds, read, twin, with_twin};
 use std::path::Path;
 use synod::catalog;
-use synod::history::MomentId;
 use synod::i18n::Language;
 use synod::model::AnyInFlight;
 use synod::session::compare::difference::{MessagePair, pair_messages, to_sent_messages};
 use synod::session::compare::{DifferenceKind, FirstDifferences, difference, text};
 use synod::session::{OtherRun, Session};
+use synod::sim::history::MomentId;
 
 /// The first difference in an aspect: the line, and the values.
 fn first(firsts: &FirstDifferences, session: &Session, aspect: DifferenceKind) -> Option<String> {

@@ -4,9 +4,9 @@ use crate::common::sessions::session_from_script;
 use crate::common::tier::{by_tier, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::i18n::Language;
-use synod::model::text::join;
 use synod::session::Session;
 use synod::sim::script::LocatedText;
+use synod::util::text::join;
 
 const VALUES: [&str; 3] = ["red", "blue", "green"];
 

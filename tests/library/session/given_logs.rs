@@ -8,13 +8,13 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use synod::i18n::Language;
 use synod::model::event::PartitionGroups;
-use synod::model::text::join;
 use synod::model::{Event, Facts, NodeId, NodeSet};
 use synod::protocol::raft::ELECTION;
 use synod::protocol::raft::message::APPEND;
 use synod::session::Session;
 use synod::sim::Simulation;
 use synod::sim::script::LocatedText;
+use synod::util::text::join;
 
 const FIGURE_7: &str = "n1 1,1,1,4,4,5,5,6,6,6; n2 1,1,1,4,4,5,5,6,6; n3 1,1,1,4; n4 1,1,1,4,4,5,5,6,6,6,6; \
     n5 1,1,1,4,4,5,5,6,6,6,7,7; n6 1,1,1,4,4,4,4; n7 1,1,1,2,2,2,3,3,3,3,3";

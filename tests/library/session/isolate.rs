@@ -4,9 +4,9 @@ use crate::common::random::Rng;
 use crate::common::sessions::session_from_script;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
-use synod::lesson::{Lesson, check};
-use synod::measure::Plan;
+use synod::experiments::measure::Plan;
 use synod::model::NodeId;
+use synod::teaching::lesson::{Lesson, check};
 
 #[test]
 fn isolate_cuts_the_links_of_its_nodes_and_changes_no_other() {

@@ -1,12 +1,12 @@
 //! Every word that the screen uses for a column, a view, a protocol, a message or an action can be typed.
 
-use super::explanations::{output, play};
+use crate::explain::explanations::{output, play};
 use synod::catalog::{self, PROTOCOLS};
 use synod::expr::CompiledExpr;
 use synod::i18n::{Language, MessageCatalog};
 use synod::session::show::VIEWS;
 use synod::session::{Outcome, Session};
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 
 const BUSY: &str = "raft nodes=3; fire n2 election; settle; request n2 k=1";
 

@@ -1,7 +1,7 @@
 //! Paxos as exercises pose it: separate proposers, given ballots, and several messages in one command.
 
-use super::explanations::{output, play, run, shows};
 use crate::common::tier::by_tier;
+use crate::explain::explanations::{output, play, run, shows};
 use synod::search::{self, Search, SearchEnd};
 use synod::session::{CommandError, Session};
 

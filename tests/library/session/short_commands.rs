@@ -1,6 +1,6 @@
 //! Short forms and synonyms of commands, and the hints for unknown ones.
 
-use super::explanations::{output, play, run, shows};
+use crate::explain::explanations::{output, play, run, shows};
 use synod::i18n::MessageCatalog;
 use synod::session::{Outcome, Session};
 

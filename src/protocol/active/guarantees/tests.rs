@@ -2,7 +2,7 @@
 
 use super::Active;
 use crate::model::{Entry, RandomSource};
-use crate::protocol::by_hand::assert_only_last_step_violates;
+use crate::protocol::test_support::assert_only_last_step_violates;
 
 #[test]
 fn each_guarantee_is_broken_by_the_last_step_and_by_none_before() {

@@ -3,7 +3,7 @@
 use crate::model::{BugSet, Config, NodeId, NodeSet};
 use crate::protocol::paxos::{Paxos, RETRY, rules};
 use crate::protocol::{Effect, Effects, Input, Protocol, World};
-use crate::sim::rng::Rng;
+use crate::util::rng::Rng;
 use std::collections::BTreeSet;
 
 const RUNS: u64 = 100;

@@ -4,11 +4,11 @@
 //! uncommitted configuration may still be overwritten.
 
 use super::safety_history::committed_log;
-use crate::model::text::grouped;
 use crate::model::{BugSet, Facts, NodeSet, UiText};
 use crate::protocol::World;
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::extensions::configuration::Configuration;
+use crate::util::text::grouped;
 
 /// The sentences of `show members`.
 pub(crate) fn describe(facts: &Facts) -> Vec<UiText> {

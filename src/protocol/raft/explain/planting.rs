@@ -1,10 +1,10 @@
 //! The `plant` command for Raft, which sets the disk and the memory of a server before a run starts.
 
-use crate::model::text::parse_number;
 use crate::model::{Entry, Log, NodeId, NodeSet};
 use crate::protocol::PlantError;
 use crate::protocol::plant::EMPTY_SLOT;
 use crate::protocol::raft::{Disk, Out, Raft, Role};
+use crate::util::text::parse_number;
 
 /// The fields that can be set. The first three are on disk.
 const FIELDS: &[&str] = &["term", "vote", "log", "commit", "role", "next_index", "match_index"];

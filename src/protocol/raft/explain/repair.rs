@@ -10,10 +10,10 @@
 use crate::model::overview::{
     Grid, GridColumn, OverviewInput, RoundKind, RoundMessageFilter, RoundState, TrackedRound,
 };
-use crate::model::text::grouped;
 use crate::model::{AnyEnvelope, Datum, Facts, NodeId, NodeSet, UiText};
 use crate::protocol::raft::Raft;
 use crate::protocol::raft::message::APPEND_REPLY;
+use crate::util::text::grouped;
 use std::sync::Arc;
 
 const PHASES: [&str; 4] = ["tracker.reject", "tracker.back-up", "tracker.copy", "tracker.confirm"];

@@ -1,10 +1,10 @@
 //! Configurations as log entries: `members=n1,n2,n4:learner`, or `members=n1,n2,n3+n3,n4,n5` for a joint one.
 
 use crate::model::store::normalize_command;
-use crate::model::text::join;
 use crate::model::{Command, JointConfiguration, NodeId, NodeSet};
 use crate::protocol::World;
 use crate::protocol::raft::JOINT;
+use crate::util::text::join;
 
 /// Marks a command as a configuration.
 pub(super) const PREFIX: &str = "members=";

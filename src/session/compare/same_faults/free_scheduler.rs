@@ -3,8 +3,8 @@
 use super::clock::TwinClock;
 use super::ties::link_of;
 use super::{Origin, apply};
-use crate::history::History;
 use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts};
+use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 
 /// Chooses the twin's events by looking only at the twin.

@@ -3,9 +3,9 @@
 use super::free_scheduler::{FreeScheduler, arrival_of, in_transit, is_overdue};
 use super::ties::{Link, TiedMessages, is_own, link_of};
 use super::{Origin, apply};
-use crate::history::History;
 use crate::model::{AnyEnvelope, Event, Facts};
-use crate::protocol::news::is_reply;
+use crate::protocol::classify::is_reply;
+use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 
 /// Chooses the twin's events that come before one event of the main run.

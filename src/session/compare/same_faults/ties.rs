@@ -5,11 +5,11 @@
 //! reaches exactly the followers that Raft's Append has reached. Any other message, such as a Decide, is *untied*. It
 //! follows the twin's schedule, but does not overtake a tied one.
 
-use super::roles::NodeMapping;
+use super::node_mapping::NodeMapping;
 use super::{Origin, apply};
-use crate::history::History;
 use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, NodeId};
-use crate::protocol::news::{is_rejection, is_reply};
+use crate::protocol::classify::{is_rejection, is_reply};
+use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation, Step};
 
 /// With more messages than this in flight, none is tied, because each step would have to look at them all.

@@ -7,13 +7,13 @@ use super::hints::{intended_node, list_known_bugs};
 use super::time::{MAX_MS, parse_time_range};
 use super::words::{CommandWords, Word, bad_argument, error_at, expect_rest, list_items, ordinal};
 use crate::model::id::MAX_ROUND;
-use crate::model::text::{distinct, parse_number};
 use crate::model::{
     AdminCommand, Diagnostic, ErrorKind, Event, InjectedBug, Link, LinkSelection, MessageId, MessageKind,
     NodeId, NodeSet, PartitionGroups, Profile, ReadMode, TimeRange, UiText,
 };
 use crate::protocol::plant;
 use crate::sim::script::{MessageAction, MessageSelector, Routes, ScriptCommand};
+use crate::util::text::{distinct, parse_number};
 
 /// The timers that sentences call by another name: that name, and the timer's own.
 const TIMER_ALIASES: [(&str, &str); 3] =

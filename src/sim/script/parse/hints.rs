@@ -10,8 +10,8 @@
 use super::names::{canonical_verb, displayed_verb, displayed_verbs, syntax_examples};
 use super::time::parse_time_range;
 use super::{ALL_VERBS, NAMES, SYNONYMS, Word, error_at};
-use crate::model::text::{join, parse_number};
 use crate::model::{Diagnostic, ErrorKind, NodeId, Profile};
+use crate::util::text::{join, parse_number};
 
 /// The shortest abbreviation that gets a hint.
 const MIN_PREFIX: usize = 3;

@@ -1,9 +1,9 @@
 //! Parses durations, and the commands that advance the virtual clock.
 
 use super::{CommandWords, error_at, expect_rest};
-use crate::model::text::parse_number;
 use crate::model::{Diagnostic, TimeRange};
 use crate::sim::script::{LocatedText, MAX_EVENTS, RunLimit, ScriptCommand};
+use crate::util::text::parse_number;
 
 /// The longest duration in a command: about eleven days, far from overflowing the clock.
 pub(super) const MAX_MS: u64 = 1_000_000_000;

@@ -1,8 +1,8 @@
 //! The words of a command, each with its column, and the simplest things to parse from them.
 
-use crate::model::text::parse_number;
 use crate::model::{Diagnostic, ErrorKind, Facts};
 use crate::sim::script::LocatedText;
+use crate::util::text::parse_number;
 
 /// A word of a command.
 #[derive(Clone, Copy, Debug)]

@@ -8,7 +8,7 @@ use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::overlay::prompt::Typed;
-use crate::tui::lab::pane::Pane;
+use crate::tui::lab::panes::Pane;
 use crate::tui::lab::{self, Notice};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 

@@ -8,7 +8,7 @@ use crate::tui::action::{LabCommand, LinkChoice, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::binding;
 use crate::tui::app::screens::Screen;
-use crate::tui::lab::pane::{Pane, Target};
+use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::lab::{self, Lab, overlay::Overlay};
 use crate::tui::terminal::{KeyCode, MouseButton, MouseEvent, MouseEventKind};
 

@@ -6,7 +6,7 @@
 //! first select the node that the hint is about.
 
 use crate::model::{Activity, Datum, Log, NodeFacts, NodeId, NodeSet, RecoveryStep, RequestStatus, UiText};
-use crate::protocol::news;
+use crate::protocol::classify;
 use crate::tui::lab::Lab;
 use crate::tui::lab::requests::serves;
 
@@ -125,7 +125,7 @@ impl Lab {
             return None;
         }
 
-        let is_committed = news::is_committed(&log, index, &self.facts);
+        let is_committed = classify::is_committed(&log, index, &self.facts);
         let key = if is_committed { "phase.idle-unknown-commit" } else { "phase.idle-earlier-term" };
         Some(UiText::plain(key).with("node", leader.id).with("index", index))
     }

@@ -6,7 +6,7 @@ use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::{
     LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_card_areas, ring_height,
 };
-use crate::tui::lab::pane::{Pane, Panes};
+use crate::tui::lab::panes::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
 
@@ -55,7 +55,7 @@ pub(in crate::tui::lab) struct StoryNeeds {
 }
 
 #[derive(Clone, Copy)]
-pub(in crate::tui::lab) struct TableRows {
+pub(crate) struct TableRows {
     pub least: u16,
     pub wanted: u16,
 }

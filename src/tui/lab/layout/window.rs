@@ -5,7 +5,7 @@
 //! the window takes its rows.
 
 use super::{LabLayout, LaneRows, map_inside, rows_between};
-use crate::tui::lab::pane::{Pane, Panes};
+use crate::tui::lab::panes::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
 use ratatui::layout::Rect;
 

@@ -1,15 +1,15 @@
 //! Lets the learner make an offered move with the ordinary keys: selects what it acts on, and says what to press.
 
-use crate::lesson::Runner;
-use crate::lesson::mission::way::is_same_move;
 use crate::model::{Event, UiText};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
+use crate::teaching::lesson::Runner;
+use crate::teaching::lesson::mission::solver::is_same_move;
 use crate::tui::action::{LabCommand, MenuKind, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
-use crate::tui::lab::pane::{Pane, Target};
+use crate::tui::lab::panes::{Pane, Target};
 
 /// The most presses of `→` that one offer asks for.
 const MAX_PHASES: usize = 20;

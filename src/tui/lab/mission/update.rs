@@ -1,19 +1,19 @@
-//! Follows a [mission](crate::lesson::mission) in the lab: ticks off its goals, says what earns no credit, and undoes
+//! Follows a [mission](crate::teaching::lesson::mission) in the lab: ticks off its goals, says what earns no credit, and undoes
 //! a miss.
 
 use super::{MissionStatus, Stage};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
-use crate::lesson::Runner;
-use crate::lesson::markup::Block;
-use crate::lesson::mission::MissionProgress;
 use crate::model::UiText;
 use crate::session::describe::join_sentences;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::Runner;
+use crate::teaching::lesson::markup::Block;
+use crate::teaching::lesson::mission::MissionProgress;
 use crate::tui::app::State;
 use crate::tui::lab::mode::{Mode, Task};
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::update::save_progress;
+use crate::util::text_layout::width;
 
 /// The forms of a goal that has just replaced a missed one, from the longest.
 const OTHER_ENDING: [&str; 3] =

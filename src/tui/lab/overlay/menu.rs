@@ -7,9 +7,8 @@
 use super::links::Links;
 use crate::catalog::{PROTOCOLS, ProtocolEntry};
 use crate::i18n::{Language, MessageCatalog};
-use crate::lesson::index::ItemIndex;
 use crate::model::UiText;
-use crate::model::text::join;
+use crate::teaching::lesson::index::ItemIndex;
 use crate::tui::action::{Binding, LabCommand, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{LabAction, action_label};
@@ -17,6 +16,7 @@ use crate::tui::list::{self, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
 use crate::tui::widgets::touch::{Item, Look, Panel};
+use crate::util::text::join;
 
 mod bugs;
 mod comparisons;

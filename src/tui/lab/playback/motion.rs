@@ -6,12 +6,12 @@
 //! phase, the messages of the next phase travel together.
 
 use super::PlaybackMoveKind;
-use crate::history::MomentId;
-use crate::history::timeline::Timeline;
 use crate::model::{Event, MessageId};
 use crate::sim::Step;
+use crate::sim::history::MomentId;
+use crate::sim::history::timeline::Timeline;
 use crate::tui::lab::Lab;
-use crate::tui::lab::pane::Target;
+use crate::tui::lab::panes::Target;
 
 /// The movements from the last event to the next one.
 #[derive(Debug, Default)]

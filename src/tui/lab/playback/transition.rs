@@ -5,11 +5,11 @@
 //! dropping the transition at any time, as every key does, changes nothing but the next frame.
 
 use super::motion::Motion;
-use crate::history::MomentId;
-use crate::history::bookmark::Bookmark;
 use crate::model::{Event, Facts};
+use crate::sim::history::MomentId;
+use crate::sim::history::bookmark::Bookmark;
 use crate::tui::lab::cache::Cache;
-use crate::tui::lab::map::HeldLanes;
+use crate::tui::lab::picture::map::HeldLanes;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::{Lab, Notice};
 use std::mem::swap;

@@ -1,10 +1,10 @@
 //! The progress of a search, or the run that it has found.
 
 use super::SearchTask;
-use crate::i18n::text_layout::{cut, pad};
 use crate::session::describe;
 use crate::tui::lab::context::Context;
 use crate::tui::widgets::paint::{TextRows, widest};
+use crate::util::text_layout::{cut, pad};
 use ratatui::text::Line;
 
 /// The progress or the result of a search. The last line names the keys.

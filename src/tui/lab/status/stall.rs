@@ -3,16 +3,16 @@
 //! The notice has the hint's row, and those that the explanation leaves empty. If they are too few, the layout lends it
 //! one more. Beyond that the notice gives way, and its keys stay longest.
 
+use crate::explain::why::stall::Stall;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::wrap;
 use crate::session::describe;
 use crate::tui::lab::Notice;
 use crate::tui::lab::context::Context;
-use crate::tui::lab::explanation;
 use crate::tui::lab::layout::LabLayout;
+use crate::tui::lab::panes::explanation;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::Wording;
-use crate::why::stall::Stall;
+use crate::util::text_layout::wrap;
 
 /// Puts the name of the round before a text about it.
 pub fn with_title(stall: &Stall, text: String, wording: Wording, catalog: &MessageCatalog) -> String {

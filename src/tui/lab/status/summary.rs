@@ -1,9 +1,9 @@
 //! The facts that the status line states about the cluster, and which of them it can do without.
 
+use crate::explain::why::given::qualify;
 use crate::model::UiText;
 use crate::model::overview::{MinorFact, SummaryFact};
 use crate::tui::lab::Lab;
-use crate::why::given::qualify;
 
 /// The largest number of facts that can be left out.
 pub(crate) const MAX_OMITTED: usize = MinorFact::COUNT;

@@ -16,7 +16,7 @@ pub fn watch(lab: &Lab) -> ActionResult {
         return Ok(LabCommand::WatchBug(bug));
     }
     if !lab.facts.injected_bugs.is_empty() {
-        crate::what_if::check_supported(lab.facts.profile, &lab.facts.config)?;
+        crate::experiments::what_if::check_supported(lab.facts.profile, &lab.facts.config)?;
     }
     let can_search = !lab.facts.injected_bugs.is_empty() && lab.check_verdicts_apply().is_ok();
     let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };

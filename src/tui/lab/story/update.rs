@@ -2,22 +2,22 @@
 
 use super::featured::{self, FeaturedBug};
 use super::{BugStory, Subject, Version};
-use crate::account::{Form, Sentence, Statement, StepDescriber};
 use crate::catalog::Setup;
-use crate::history::commands::ScheduledEventStyle;
-use crate::history::{History, MomentId};
+use crate::experiments::what_if::FailingRun;
+use crate::experiments::what_if::deciding_violation;
+use crate::explain::pseudocode::Pseudocode;
+use crate::explain::step::{Form, Sentence, Statement, StepDescriber};
+use crate::explain::why::CausalHistory;
 use crate::model::{Event, InjectedBug};
-use crate::pseudocode::Pseudocode;
 use crate::session::compare::{Comparison, Variation};
 use crate::session::situations::{self, Situation};
 use crate::session::{CommandError, OtherRun, Session};
+use crate::sim::history::commands::ScheduledEventStyle;
+use crate::sim::history::{History, MomentId};
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::Lab;
-use crate::tui::lab::pane::Pane;
-use crate::tui::lab::trail::story_trail;
-use crate::what_if::FailingRun;
-use crate::what_if::deciding_violation;
-use crate::why::CausalHistory;
+use crate::tui::lab::panes::Pane;
+use crate::tui::lab::picture::trail::story_trail;
 use std::sync::Arc;
 
 /// A run of the user's that is longer than this keeps the usual picture.

@@ -1,15 +1,15 @@
 //! The words at the end of a story: the verdict and the marked step.
 
 use super::{BugStory, Version};
-use crate::i18n::text_layout::wrap_styled;
+use crate::experiments::what_if::wording;
 use crate::model::UiText;
-use crate::session::what_if;
 use crate::tui::lab::context::{Context, record_click};
-use crate::tui::lab::pane::Pane;
+use crate::tui::lab::panes::Pane;
 use crate::tui::lab::status;
 use crate::tui::widgets::lanes::{Tag, WholeRunView};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::capitalized;
+use crate::util::text_layout::wrap_styled;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
@@ -40,7 +40,7 @@ impl Ending {
 
         let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
             (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
-                capitalized(&what_if::describe_failure(finding, catalog))
+                capitalized(&wording::describe_failure(finding, catalog))
             }
             (Version::Failing, _, violation) => violation?,
             (Version::Correct { .. }, _, Some(violation)) => {

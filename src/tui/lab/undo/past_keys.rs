@@ -1,8 +1,8 @@
 //! What the user's past keys have done, as the hints and the footer need to know. Nothing here changes the run.
 
 use super::Checkpoint;
-use crate::history::MomentId;
 use crate::model::Event;
+use crate::sim::history::MomentId;
 use crate::tui::lab::Lab;
 use std::iter::successors;
 

@@ -1,6 +1,6 @@
 //! Autoplay, which turns each page of a lesson after the time that it takes to read.
 
-use crate::lesson::runner::{Page, ParagraphKind};
+use crate::teaching::lesson::runner::{Page, ParagraphKind};
 use crate::tui::lesson::LessonScreen;
 use std::time::Duration;
 

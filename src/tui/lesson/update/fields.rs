@@ -1,10 +1,10 @@
 //! The `i` key at a lesson's question. It shows the fields of the messages in flight, and nothing of the answer.
 
+use crate::explain::inspect::fields_only;
 use crate::i18n::MessageCatalog;
-use crate::inspect::fields_only;
-use crate::lesson::sheet::{SheetItem, TextRole};
-use crate::model::text::grouped;
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::lesson::{LessonScreen, Why};
+use crate::util::text::grouped;
 
 /// Shows the fields in place of the page's text, or hides them again. The messages of a broadcast share a line.
 pub(super) fn toggle(screen: &mut LessonScreen, catalog: &MessageCatalog) {

@@ -1,9 +1,9 @@
 //! The `i` key in an exercise. It shows the lab's inspector in place of the page's text, until the next move.
 
+use crate::explain::inspect::{Inspection, MessageReport, NodeReport};
 use crate::i18n::MessageCatalog;
-use crate::inspect::{Inspection, MessageReport, NodeReport};
-use crate::lesson::sheet::{SheetItem, TextRole};
-use crate::tui::lab::inspector::inspection_lines;
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
+use crate::tui::lab::panes::inspector::inspection_lines;
 use crate::tui::lesson::{LessonScreen, Why};
 
 pub(super) fn toggle(screen: &mut LessonScreen) {

@@ -4,11 +4,11 @@
 
 use super::{follow_track, new_screen, open, show};
 use crate::catalog::{self, Setup};
-use crate::lesson::Lesson;
-use crate::lesson::course::Next;
-use crate::lesson::library::LessonCard;
-use crate::lesson::runner::{Page, Runner};
 use crate::session::Session;
+use crate::teaching::lesson::Lesson;
+use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::library::LessonCard;
+use crate::teaching::lesson::runner::{Page, Runner};
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
 use crate::tui::home::navigation::{go_home, show_home};

@@ -3,16 +3,16 @@
 //! An event is a step of the run, such as the delivery of a message. Its *account* says what the node did and by which
 //! rule. A page may play many events, so only those that have changed the diagram are offered.
 
-use crate::account::StepDescriber;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Diagram, Visibility};
-use crate::history::{History, MomentId};
+use crate::explain::step::StepDescriber;
 use crate::i18n::MessageCatalog;
-use crate::lesson::runner::Page;
-use crate::lesson::sheet::{SheetItem, TextRole};
 use crate::model::{Event, Facts, UiText};
 use crate::session::describe::{self, rule_source};
 use crate::sim::Step;
+use crate::sim::history::{History, MomentId};
+use crate::teaching::lesson::runner::Page;
+use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::lesson::{LessonScreen, Why};
 
 /// Explains the last event on this page that changed the diagram, or the learner's last action. Each further

@@ -4,12 +4,12 @@
 //! lab, no column may be left out, because the answer may depend on it. If they do not all fit, there is no table at
 //! all.
 
-use crate::i18n::text_layout;
 use crate::model::NodeId;
 use crate::model::overview::NodeTable;
-use crate::practice::Givens;
+use crate::teaching::practice::Givens;
 use crate::tui::widgets::node_table::TableView;
 use crate::tui::widgets::paint::Painter;
+use crate::util::text_layout;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 

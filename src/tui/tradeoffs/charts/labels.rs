@@ -1,9 +1,9 @@
 //! The marks and words around the bars: the faults above them, and what went wrong below them.
 
 use super::{Charts, is_free};
-use crate::i18n::text_layout::{cut, width};
-use crate::tradeoffs::{FinishedRun, Kind, Outage, Request, Span};
+use crate::experiments::tradeoffs::{FinishedRun, Kind, Outage, Request, Span};
 use crate::tui::widgets::paint::Painter;
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::cmp::Reverse;

@@ -10,12 +10,12 @@ use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
 use crate::diagram::board::notes::Notes;
 use crate::diagram::contents::Client;
-use crate::i18n::text_layout::{cut, pad, width};
 use crate::model::{Request, RequestStatus};
 use crate::tui::widgets::clients::{self, ShownClient};
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::lanes::list_links;
 use crate::tui::widgets::paint::{Painter, to_rect, widest};
+use crate::util::text_layout::{cut, pad, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 

@@ -18,10 +18,10 @@ use crate::diagram::board::notes::Notes;
 use crate::diagram::board::story::LessonStory;
 use crate::diagram::board::story::StoryState;
 use crate::diagram::contents::{Card, Client};
-use crate::i18n::text_layout::{cut, width};
 use crate::model::ABSENT_TEXT;
 use crate::model::{Datum, Request};
 use crate::tui::widgets::paint::{Painter, to_rect};
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
 

@@ -11,13 +11,13 @@ use super::rows::{Note, Window};
 use super::texts::Span;
 use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
-use crate::i18n::text_layout::{cut, width};
-use crate::model::text::{distinct, join};
 use crate::model::{Datum, NodeId, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::map::{MapScene, letter_of, size_text};
 use crate::tui::widgets::paint::Wording;
+use crate::util::text::{distinct, join};
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 
 /// The blanks between two parts of a row.

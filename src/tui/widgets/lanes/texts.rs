@@ -13,7 +13,7 @@
 
 use super::Lanes;
 use crate::diagram::sequence::lanes::Symbol;
-use crate::i18n::text_layout::{cut, width};
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::ops::Range;

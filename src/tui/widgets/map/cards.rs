@@ -15,12 +15,12 @@
 use super::MapScene;
 use crate::diagram::contents::Card;
 use crate::diagram::map::CARD_ROWS;
-use crate::i18n::text_layout::{cut, width};
 use crate::model::overview::{CardKind, NodeRow, QuorumProgress, StateCell, Tone};
-use crate::model::text::join;
 use crate::model::{Activity, NodeId, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::{Painter, Wording, left_of};
+use crate::util::text::join;
+use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::symbols::border;

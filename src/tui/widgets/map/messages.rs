@@ -8,9 +8,9 @@
 
 use super::lines::{Dot, Owners, Stroke};
 use super::{Flight, Map, MessageLabel, cells_around};
-use crate::i18n::text_layout::width;
 use crate::model::NodeId;
-use crate::model::text::grouped;
+use crate::util::text::grouped;
+use crate::util::text_layout::width;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use std::cmp::Reverse;

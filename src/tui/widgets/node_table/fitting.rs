@@ -9,9 +9,9 @@
 use super::TableView;
 use super::tiles::{self, Form, MARK_WIDTH, PADDING};
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::width;
 use crate::model::overview::{GridColumn, Tile};
 use crate::tui::widgets::paint::Wording;
+use crate::util::text_layout::width;
 
 /// The maximum width of a tile.
 const MAX_TILE_WIDTH: usize = 26;

@@ -7,11 +7,11 @@
 
 use super::observations::{self, GOOD_PLACES, LAST_PLACES, Margin, Place, Site};
 use super::tiles::{self, Form};
-use crate::i18n::text_layout::width;
 use crate::model::overview::{Grid, Observation, ReplacedEntry};
-use crate::model::text::join;
 use crate::model::{NodeSet, UiText};
 use crate::tui::widgets::paint::{Painter, Wording};
+use crate::util::text::join;
+use crate::util::text_layout::width;
 use ratatui::layout::Rect;
 
 /// The blanks between an entry and its fate.

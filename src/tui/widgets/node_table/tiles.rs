@@ -2,9 +2,9 @@
 
 use super::TableView;
 use crate::i18n::MessageCatalog;
-use crate::i18n::text_layout::{cut, pad, width};
 use crate::model::overview::{Tile, TileShortForm};
 use crate::tui::widgets::paint::{Painter, Wording};
+use crate::util::text_layout::{cut, pad, width};
 use ratatui::layout::Rect;
 
 /// The blank on each side of a tile's text.

@@ -5,8 +5,8 @@
 use super::{Item, Look, capitalized};
 use crate::diagram::Diagram;
 use crate::i18n::MessageCatalog;
-use crate::lesson::markup::{Block, Span, Style};
-use crate::lesson::sheet::{Click, SheetItem, TextRole};
+use crate::teaching::lesson::markup::{Block, Span, Style};
+use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::tui::action::UiCommand;
 use crate::tui::theme::{Theme, UNICODE};
 

@@ -3,7 +3,7 @@
 use crate::screen::app::browser::home;
 use crate::screen::app::touch::tap;
 use crate::screen::driver::press;
-use synod::progress::record::Progress;
+use synod::teaching::progress::record::Progress;
 use synod::tui::app::{State, address, files, own_lesson};
 use synod::tui::home::missions;
 use tempfile::{TempDir, tempdir};

@@ -6,7 +6,7 @@ use crate::screen::controls::lab::click;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, lab, screen};
 use synod::i18n::Language;
-use synod::lesson::article::{Statement, statements};
+use synod::teaching::lesson::article::{Statement, statements};
 use synod::tui::app::{State, address};
 
 const CLAIMS: usize = 10;

@@ -3,7 +3,7 @@
 use crate::screen::course::lesson::{NORMAL, home, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::library::library;
+use synod::teaching::lesson::library::library;
 use synod::tui::app::State;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::home::update::stop_animation;
@@ -112,7 +112,7 @@ fn no_title_is_cut_off() {
         assert!(assert_titles_are_whole(&mut home(language)) > library().len());
 
         let mut state = home(language);
-        state.home.statuses[0] = synod::progress::status::LessonStatus::Begun;
+        state.home.statuses[0] = synod::teaching::progress::status::LessonStatus::Begun;
         for card in library() {
             state.home.next = Some((card, 0, 0));
             let seen = screen(&mut state, SMALL).join("\n");

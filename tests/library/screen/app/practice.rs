@@ -8,7 +8,7 @@ use crate::screen::harness::assert_text_snapshot;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::practice::{CASES, Consequence, MasteryByRule, Round, all_rules, rule};
+use synod::teaching::practice::{CASES, Consequence, MasteryByRule, Round, all_rules, rule};
 use synod::tui::app::{State, update};
 use synod::tui::practice::{self, Phase, Practice};
 
@@ -239,7 +239,7 @@ fn heavy_a_round_about_one_rule_repeats_no_question() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_table_has_rows_only_for_the_learner_and_the_sender() {
-    for rule in sample(synod::practice::rules(""), 7) {
+    for rule in sample(synod::teaching::practice::rules(""), 7) {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
         practice::update::open(&mut state, vec![rule], false);
         wait(&mut state);
@@ -356,7 +356,8 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
 
 #[test]
 fn proposing_the_other_reported_value_is_not_said_to_change_nothing() {
-    let mut pool = synod::practice::Pool::new(1, vec![synod::practice::rule("adopts").unwrap()]);
+    let mut pool =
+        synod::teaching::practice::Pool::new(1, vec![synod::teaching::practice::rule("adopts").unwrap()]);
     let (case, own_value) = (0..200)
         .find_map(|_| {
             let case = pool.draw().unwrap();

@@ -1,6 +1,6 @@
 //! Wrapping and cutting text, in both languages.
 
-use synod::i18n::text_layout::{cut, pad, width, wrap};
+use synod::util::text_layout::{cut, pad, width, wrap};
 
 #[test]
 fn english_breaks_between_words() {

@@ -8,9 +8,9 @@ use crate::screen::harness::{
     App, NARROW, assert_screen_snapshot, assert_shows, holds, lab, narrow_screen, screen,
 };
 use std::time::Duration;
+use synod::experiments::tradeoffs::questions;
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::tradeoffs::questions;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{address, update};

@@ -5,9 +5,9 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, new_state, screen, session, until_quiet, wait_for_failing_run};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use synod::i18n::Language;
-use synod::lesson::lesson;
 use synod::model::Event;
 use synod::storage::settings::Settings;
+use synod::teaching::lesson::lesson;
 use synod::tui::action::{MenuKind, UiCommand};
 use synod::tui::app::bindings::{binding, help_keys};
 use synod::tui::app::{Flow, State};
@@ -15,7 +15,7 @@ use synod::tui::home::navigation;
 use synod::tui::lab::Lab;
 use synod::tui::lab::keys::{self, Mode, help_lines};
 use synod::tui::lab::overlay::Overlay;
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 
 /// The state of the lab that is compared before and after a key.
 struct Observed {
@@ -198,7 +198,7 @@ fn the_help_lists_every_key_once() {
 
 #[test]
 fn lessons_name_the_keys_of_the_table() {
-    for (name, label) in synod::lesson::markup::KEYS {
+    for (name, label) in synod::teaching::lesson::markup::KEYS {
         // In a lesson, `tab` opens the lab first.
         let label = label.strip_prefix("tab ").unwrap_or(label);
         let row = keys::ROWS.iter().find(|row| row.action.name() == name);

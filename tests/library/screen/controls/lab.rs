@@ -10,14 +10,14 @@ use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Rect;
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
-use synod::lesson::lesson;
 use synod::model::Event;
 use synod::session::{Session, show::VIEWS};
 use synod::sim::script::LocatedText;
 use synod::storage::settings::Settings;
+use synod::teaching::lesson::lesson;
 use synod::tui::app::State;
 use synod::tui::lab::overlay::Overlay;
-use synod::tui::lab::pane::{Pane, Target};
+use synod::tui::lab::panes::{Pane, Target};
 
 pub const WIDE: (u16, u16) = (120, 36);
 pub const SIZES: [(u16, u16); 5] = [(160, 45), WIDE, (100, 30), (80, 24), (40, 12)];

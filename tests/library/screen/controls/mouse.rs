@@ -10,7 +10,7 @@ use synod::i18n::Language;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::toolbar::Toolbar;
 use synod::tui::app::{State, address, update};
-use synod::tui::lab::pane::Target;
+use synod::tui::lab::panes::Target;
 
 const LAPTOP: (u16, u16) = (136, 36);
 const SIZES: [(u16, u16); 3] = [(40, 12), (80, 24), LAPTOP];

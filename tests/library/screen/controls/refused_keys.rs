@@ -7,7 +7,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::{home_lab, lab, narrow_screen, render};
 use crate::screen::words::next_key::from_home;
 use synod::i18n::Language;
-use synod::lesson::course;
+use synod::teaching::lesson::course;
 use synod::tui::action::UiCommand;
 use synod::tui::app::update;
 use synod::tui::terminal::KeyCode;

@@ -8,7 +8,7 @@ use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use synod::i18n::Language;
-use synod::lesson::course;
+use synod::teaching::lesson::course;
 use synod::tui::action::UiCommand;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::app::{State, update};

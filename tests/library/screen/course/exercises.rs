@@ -6,11 +6,11 @@ use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library::LessonCard;
-use synod::lesson::markup::plain;
-use synod::lesson::sheet::{Compactness, TextRole, lay_out};
-use synod::lesson::{Page, library};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library::LessonCard;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::sheet::{Compactness, TextRole, lay_out};
+use synod::teaching::lesson::{Page, library};
 use synod::tui::app::State;
 use synod::tui::lesson::update::refresh;
 

@@ -11,9 +11,9 @@ use player::{Outcome, Player};
 use rule::Rule;
 use std::collections::BTreeSet;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::{check, lesson, library};
 use synod::session::incidents::incidents;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::{check, lesson, library};
 use synod::tui::lab::mission::Stage;
 
 mod cases;

@@ -6,9 +6,9 @@ use crate::screen::course::lesson::{NORMAL, screen};
 use crate::screen::course::progress::{after, ids, skip_to_end};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library::LessonCard;
-use synod::lesson::{Page, Runner, course};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library::LessonCard;
+use synod::teaching::lesson::{Page, Runner, course};
 use synod::tui::app::{State, address};
 use synod::tui::lesson;
 

@@ -6,11 +6,11 @@ use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::course::missions::solutions;
 use crate::screen::driver::{Input, key, parse, press, send};
 use synod::i18n::Language;
-use synod::lesson::course;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library::LessonCard;
-use synod::lesson::markup::plain;
 use synod::model::Event;
+use synod::teaching::lesson::course;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library::LessonCard;
+use synod::teaching::lesson::markup::plain;
 use synod::tui::app::State;
 use synod::tui::lab::mission::Stage;
 

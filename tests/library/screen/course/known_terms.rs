@@ -3,7 +3,7 @@
 use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::{course, lesson};
+use synod::teaching::lesson::{course, lesson};
 
 /// All screens of an exercise on the way through these keys, and whether they have solved it.
 fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) {

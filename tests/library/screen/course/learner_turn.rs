@@ -4,8 +4,8 @@ use crate::common::tier::sample;
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library;
 use synod::tui::app::State;
 use synod::tui::lab::keys::lesson_actions;
 use synod::tui::lesson::update::refresh;
@@ -93,7 +93,7 @@ fn assert_marks_turn(id: &str, task: usize) {
 
 #[test]
 fn an_exercise_says_that_it_is_your_turn_and_a_mission_how_to_skip_it() {
-    let lesson = synod::lesson::lesson("raft-replicate").unwrap();
+    let lesson = synod::teaching::lesson::lesson("raft-replicate").unwrap();
     for task in [Some(0), lesson.task("thief"), lesson.task("stop-writes")] {
         assert_marks_turn("raft-replicate", task.unwrap());
     }

@@ -5,9 +5,9 @@ use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::{lesson, library};
 use synod::model::overview::RoundState;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::{lesson, library};
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::app::{State, update};
 use synod::tui::lesson::update::enter_page;
@@ -164,7 +164,7 @@ fn a_phone_stacks_two_runs_and_keeps_their_balances() {
     // The run with the bug gets the correct one as its twin.
     let file = include_str!("../../../../lessons/raft/raft-figure-8.toml")
         .replace("id = \"two-banks\"", "id = \"two-banks\"\ntwin = []\nsides.en = [\"bug\", \"Raft\"]");
-    let lesson = synod::lesson::Lesson::parse(file.as_bytes()).unwrap();
+    let lesson = synod::teaching::lesson::Lesson::parse(file.as_bytes()).unwrap();
     let task = lesson.task("two-banks");
     let mut state = State { reduced_motion: true, ..crate::screen::course::lesson::home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson.into(), task).unwrap();

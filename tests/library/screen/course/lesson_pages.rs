@@ -8,7 +8,7 @@ use ratatui::style::Modifier;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::lesson::Lesson;
+use synod::teaching::lesson::Lesson;
 use synod::tui::app::State;
 
 const SHOP: &str = r#"

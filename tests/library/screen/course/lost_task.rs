@@ -7,9 +7,9 @@ use crate::screen::harness::render;
 use std::sync::Arc;
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::markup::plain;
-use synod::lesson::{Lesson, Page, course, lesson};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::{Lesson, Page, course, lesson};
 use synod::tui::app::{State, update};
 use synod::tui::lesson::LessonScreen;
 

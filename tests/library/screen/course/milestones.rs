@@ -1,13 +1,13 @@
 //! The last page of a lesson of the course: the progress, the rules so far, and the story of a broken rule.
 
 use crate::common::tier::sample;
-use crate::lesson::course::rule;
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::progress::{after, ids, skip_to_end};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, assert_text_snapshot, lab, pass_quarters, screen};
+use crate::teaching::course::rule;
 use synod::i18n::Language;
-use synod::lesson::course;
+use synod::teaching::lesson::course;
 use synod::tui::app::address;
 
 /// The last page of a lesson, for a learner who has finished these others.

@@ -1,16 +1,16 @@
 //! The goals of missions: how they are missed, reopened and saved.
 
-use crate::lesson::missions::released;
 use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open, solutions};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, WIDE, lab, screen, screen_prose};
+use crate::teaching::missions::released;
 use std::path::Path;
 use synod::i18n::Language;
-use synod::lesson::lesson;
-use synod::lesson::markup::plain;
-use synod::progress::record::Progress;
+use synod::teaching::lesson::lesson;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::progress::record::Progress;
 use synod::tui::lesson::update;
 
 #[test]

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::lesson::Lesson;
+use synod::teaching::lesson::Lesson;
 use synod::tui::app::toolbar::Toolbar;
 use synod::tui::home::missions;
 use synod::tui::lab::Notice;

@@ -7,9 +7,9 @@ use crate::screen::driver::{parse, press, send};
 use crate::screen::harness::{App, lab, screen};
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::lesson::Page;
-use synod::lesson::format::TaskKind;
-use synod::lesson::markup::plain;
+use synod::teaching::lesson::Page;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::markup::plain;
 use synod::tui::home::HomeItem;
 use synod::tui::home::missions;
 
@@ -271,7 +271,7 @@ fn assert_selection_is_pending(app: &App) {
 
 #[test]
 fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
-    let exercise = synod::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
+    let exercise = synod::teaching::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
     let mut app = App(lesson_after("paxos-adopt", exercise, "↓ space ↑ space*2", Language::En));
     assert!(app.screens.lesson().unwrap().message.is_some());
 

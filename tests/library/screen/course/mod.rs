@@ -31,7 +31,7 @@ pub mod true_labels;
 mod verdicts;
 
 /// The number of stored first answers that are wrong, including guesses.
-fn wrong_answer_count(progress: &synod::progress::record::Progress) -> usize {
+fn wrong_answer_count(progress: &synod::teaching::progress::record::Progress) -> usize {
     let answers = progress.lessons.values().flat_map(|record| record.answers.values());
     answers.filter(|answer| !answer.right).count()
 }

@@ -8,8 +8,8 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use synod::diagram::placement::Form;
 use synod::i18n::Language;
-use synod::lesson::runner::Page;
-use synod::lesson::{Lesson, lesson, library};
+use synod::teaching::lesson::runner::Page;
+use synod::teaching::lesson::{Lesson, lesson, library};
 use synod::tui::app::{State, screen_reader, view};
 use synod::tui::lesson::update::enter_page;
 

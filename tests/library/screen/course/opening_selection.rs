@@ -6,8 +6,8 @@ use crate::screen::course::lost_task::{open, page};
 use crate::screen::course::shared_keys::exercises;
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::library;
 use synod::model::NodeId;
+use synod::teaching::lesson::library;
 use synod::tui::action::UiCommand;
 use synod::tui::app::{State, update};
 

@@ -3,9 +3,9 @@
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::{Runner, lesson};
-use synod::progress::record::Progress;
 use synod::session::incidents::incidents;
+use synod::teaching::lesson::{Runner, lesson};
+use synod::teaching::progress::record::Progress;
 
 /// Version 0.9 wrote this file. With `--plain`, the outages got the answers 1 and 2 in turn.
 const ANSWERED: &str = include_str!("../../../fixtures/v0.9.0/outages-progress.toml");

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use synod::diagram::Diagram;
 use synod::i18n::Language;
-use synod::lesson::library;
-use synod::lesson::runner::Page;
+use synod::teaching::lesson::library;
+use synod::teaching::lesson::runner::Page;
 use synod::tui::lesson::update::{enter_page, refresh};
 
 /// Colours for terms and ballots, which then repeat.
@@ -21,7 +21,7 @@ fn secrets_are_not_revealed_early() {
 
 #[test]
 fn a_lesson_ends_with_the_run_of_the_learner() {
-    let lesson = synod::lesson::lesson("golf-two-leaders").unwrap();
+    let lesson = synod::teaching::lesson::lesson("golf-two-leaders").unwrap();
     let mut state = lesson_after("golf-two-leaders", lesson.tasks.len() - 1, "", Language::En);
     let story = state.screens.lesson_mut().unwrap();
     for line in lesson.tasks.last().unwrap().commands() {
@@ -37,7 +37,7 @@ fn a_lesson_ends_with_the_run_of_the_learner() {
 
 #[test]
 fn a_new_node_is_not_shown_as_restarted() {
-    let first = synod::lesson::lesson("one-server").unwrap();
+    let first = synod::teaching::lesson::lesson("one-server").unwrap();
     let (head, _) = first.file.text().split_once("[[task]]").unwrap();
     let mut state = crate::screen::course::lesson_pages::open_source(&format!(
         "{head}[[task]]\nid = 'new'\nshow = ['store']\nbeat = [{{ do = ['restart n3'], say.en = 'New.' }}]"

@@ -6,7 +6,7 @@ use crate::screen::course::lesson_pages::open_source;
 use crate::screen::driver::press;
 use crate::screen::harness::assert_text_snapshot;
 use synod::i18n::Language;
-use synod::lesson::{Lesson, lesson};
+use synod::teaching::lesson::{Lesson, lesson};
 
 const HEAD: &str = "schema = 2\nid = 'own'\nchapter = 'raft'\norder = 9\nlevel = 'easy'\nminutes = 1\n\
                     languages = ['en']\ntitle.en = 'Own'\nobjective.en = 'Look.'\n";

@@ -8,12 +8,12 @@ use ratatui::buffer::Buffer;
 use std::collections::BTreeMap;
 use synod::diagram::areas::Area;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::library;
-use synod::lesson::library::LessonCard;
-use synod::lesson::markup::plain;
-use synod::lesson::runner::Page;
-use synod::lesson::sheet::{SheetItem, TextRole};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::library;
+use synod::teaching::lesson::library::LessonCard;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::runner::Page;
+use synod::teaching::lesson::sheet::{SheetItem, TextRole};
 use synod::tui::app::State;
 use synod::tui::lesson::{self, CachedLayout, LessonScreen};
 

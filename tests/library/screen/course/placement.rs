@@ -4,8 +4,8 @@ use crate::screen::course::lesson::{NORMAL, home, screen};
 use crate::screen::driver::press;
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::lesson::library;
-use synod::progress::status::LessonStatus;
+use synod::teaching::lesson::library;
+use synod::teaching::progress::status::LessonStatus;
 use synod::tui::app::{State, update};
 use synod::tui::practice::{self, Phase, Practice};
 
@@ -45,7 +45,7 @@ fn skipped(state: &State) -> Vec<&'static str> {
 }
 
 fn route() -> Vec<&'static str> {
-    synod::lesson::course::route().map(|card| card.id.as_str()).collect()
+    synod::teaching::lesson::course::route().map(|card| card.id.as_str()).collect()
 }
 
 #[test]

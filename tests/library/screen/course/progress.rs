@@ -4,9 +4,9 @@ use crate::screen::app::touch;
 use crate::screen::course::lesson::{NORMAL, home, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::{course, library};
-use synod::progress::record::Progress;
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::{course, library};
+use synod::teaching::progress::record::Progress;
 use synod::tui::app::{State, address};
 use synod::tui::home::{CLOSING, Home, navigation};
 use synod::tui::lesson;
@@ -153,7 +153,7 @@ fn the_outages_begin_in_production_and_each_says_what_it_needs() {
     assert!(seen.contains("GitHub") && seen.contains("This happened in production. It builds on"), "{seen}");
     for name in synod::session::incidents::incidents() {
         let script = synod::session::incidents::script(name).unwrap();
-        let lesson = synod::lesson::from_script::lesson_toml(name, script);
+        let lesson = synod::teaching::lesson::from_script::lesson_toml(name, script);
         assert!(lesson.contains("It builds on the lesson “") && !lesson.contains("“”"), "{name}");
     }
 }
@@ -168,7 +168,7 @@ fn an_outage_ends_with_its_own_rule() {
 
 #[test]
 fn a_card_with_only_a_balance_names_it() {
-    let source = synod::lesson::lesson("one-server").unwrap().file.text().to_string();
+    let source = synod::teaching::lesson::lesson("one-server").unwrap().file.text().to_string();
     let story = source.find("[story]").unwrap()..source.find("[[task]]").unwrap();
     let mut state = crate::screen::course::lesson_pages::open_source(&source.replace(&source[story], ""));
     let rows = screen(&mut state, NORMAL);

@@ -11,10 +11,10 @@ use synod::diagram::areas::Area;
 use synod::diagram::contents::Card;
 use synod::diagram::placement::Form;
 use synod::i18n::{Language, MessageCatalog};
-use synod::lesson::library;
 use synod::model::overview::NodeTable;
 use synod::model::overview::StateColumn;
 use synod::model::{ABSENT_TEXT, UiText};
+use synod::teaching::lesson::library;
 use synod::tui::lesson::LessonScreen;
 
 /// Something that a picture must show in one of these forms.

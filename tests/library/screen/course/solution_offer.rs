@@ -6,8 +6,8 @@ use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::driver::press;
 use synod::i18n::Language;
-use synod::lesson::format::TaskKind;
-use synod::lesson::{Page, library};
+use synod::teaching::lesson::format::TaskKind;
+use synod::teaching::lesson::{Page, library};
 use synod::tui::app::State;
 use synod::tui::lesson::update::refresh;
 

@@ -11,10 +11,10 @@ use crate::screen::picture::whole::played;
 use std::sync::Arc;
 use synod::diagram::show;
 use synod::i18n::Language;
-use synod::lesson::lesson;
 use synod::model::overview::Tile;
 use synod::model::{AnyEnvelope, Ballot, Datum, Event, Facts, NodeFacts, NodeId, NodeSet, Request, UiText};
 use synod::sim::Step;
+use synod::teaching::lesson::lesson;
 use synod::tui::app::State;
 use synod::tui::lesson::update::open;
 

@@ -7,8 +7,8 @@ use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, render, screen};
 use synod::i18n::Language;
-use synod::lesson::markup::plain;
-use synod::lesson::{Page, course, library};
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::{Page, course, library};
 use synod::tui::lesson::LessonScreen;
 
 fn open(address: &str, language: Language) -> App {

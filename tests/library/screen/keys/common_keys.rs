@@ -8,11 +8,11 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::buffer::Buffer;
 use std::collections::BTreeMap;
 use synod::i18n::Language;
-use synod::i18n::text_layout::width;
 use synod::tui::app::bindings::binding;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{Flow, State, update};
 use synod::tui::lab::Notice;
+use synod::util::text_layout::width;
 
 const COMMON_KEYS: &str = "↑ ↓ ← → j k h l g G q ? / : Z 1 space enter esc tab backtab backspace home end pgup pgdn \
                            ctrl-n ctrl-p ctrl-d ctrl-g";

@@ -8,12 +8,12 @@ use crate::screen::harness::render;
 use Habits::{Field, Filter, Kills, List, Menu, Pager, Pages};
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::lesson::runner::Page;
+use synod::teaching::lesson::runner::Page;
 use synod::tui::action::MenuKind;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address, update};
 use synod::tui::lab::overlay::Overlay;
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 use synod::tui::tradeoffs::command::MenuKind as TradeoffMenu;
 
 /// The habits that a user brings to a context.

@@ -12,7 +12,7 @@ use synod::model::{Event, MessageId};
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update};
 use synod::tui::lab::mission::Stage;
-use synod::tui::lab::pane::Target;
+use synod::tui::lab::panes::Target;
 
 /// Two candidates have asked for votes, n1 first.
 const RIVALS: &str = "→ 2 t";

@@ -6,7 +6,7 @@ use crate::screen::course::lesson::{NORMAL, screen};
 use synod::i18n::Language;
 use synod::tui::app::{State, update};
 use synod::tui::home::{HomeItem, LABS, MORE, PRACTICE, navigation};
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 
 fn keys(keys: &str) -> State {
     after(keys, Language::En)
@@ -77,7 +77,7 @@ fn a_paused_round_continues_with_enter() {
 
 #[test]
 fn practice_and_a_trade_off_return_to_the_lesson_that_opened_them() {
-    let lesson = synod::tradeoffs::questions()[0].lesson.clone();
+    let lesson = synod::experiments::tradeoffs::questions()[0].lesson.clone();
     let mut state = keys(&format!("@{lesson} T"));
     assert!(state.screens.tradeoffs().is_some());
     play(&mut state, "esc");

@@ -5,10 +5,10 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, app, assert_shows, home_lab, lab, screen, session, wait_for_failing_run};
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
+use synod::explain::pseudocode::Pseudocode;
 use synod::i18n::Language;
-use synod::pseudocode::Pseudocode;
 use synod::tui::action::CodeChoice;
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const NORMAL: (u16, u16) = (120, 36);

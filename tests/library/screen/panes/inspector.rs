@@ -6,10 +6,10 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, app, home_lab, lab, screen, session, unframed};
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::lesson::library::library;
+use synod::teaching::lesson::library::library;
 use synod::tui::action::UiCommand;
 use synod::tui::app::{State, screen_reader, update};
-use synod::tui::lab::pane::Target;
+use synod::tui::lab::panes::Target;
 use synod::tui::practice;
 
 /// n1 has just been elected, and its first AppendEntries does not fit n3's log.

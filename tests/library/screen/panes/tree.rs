@@ -2,7 +2,7 @@
 
 use crate::screen::harness::session;
 use synod::session::Session;
-use synod::tui::lab::timeline::tree::{BranchRow, Window, neighbor, rows};
+use synod::tui::lab::panes::timeline::tree::{BranchRow, Window, neighbor, rows};
 
 fn name(session: &Session, place: usize) -> &str {
     &session.history().branches()[place].name

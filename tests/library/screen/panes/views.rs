@@ -2,7 +2,7 @@
 
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{assert_shows, home_lab, lab};
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 
 #[test]
 fn the_menus_are_short() {

@@ -14,7 +14,7 @@ use synod::session::Session;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
-use synod::tui::lab::pane::Target;
+use synod::tui::lab::panes::Target;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 use synod::tui::widgets::paint::to_rect;
 

@@ -6,7 +6,7 @@ use synod::i18n::Language;
 use synod::model::{LinearizabilityViolation, RequestStatus};
 use synod::session::Session;
 use synod::sim::script::LocatedText;
-use synod::tui::lab::pane::Pane;
+use synod::tui::lab::panes::Pane;
 
 /// A majority of the nodes that are up commits an entry, which is confirmed and lost; then a client reads its key.
 const LOST: [&str; 15] = [

@@ -8,7 +8,7 @@ use std::time::Duration;
 use synod::i18n::Language;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::update;
-use synod::tui::lab::pane::{Pane, Target};
+use synod::tui::lab::panes::{Pane, Target};
 
 /// A slow leader has sent the same entry again and again.
 fn resent() -> App {

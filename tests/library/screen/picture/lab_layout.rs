@@ -9,9 +9,9 @@ use crate::screen::picture::busy_map;
 use ratatui::layout::Rect;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::lesson::lesson;
 use synod::sim::script::LocatedText;
 use synod::storage::settings::Settings;
+use synod::teaching::lesson::lesson;
 use synod::tui::app::State;
 
 /// A new lab without the timeline.

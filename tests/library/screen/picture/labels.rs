@@ -67,7 +67,7 @@ fn a_label_between_two_marks_gives_up_its_parenthesis() {
 
 #[test]
 fn a_lesson_keeps_both_the_arrows_and_the_field_that_it_explains() {
-    let tasks = &synod::lesson::lesson("raft-election").unwrap().tasks;
+    let tasks = &synod::teaching::lesson::lesson("raft-election").unwrap().tasks;
     let task = tasks.iter().position(|task| task.id.get_ref() == "step-down").unwrap();
     let rows = screen(&mut lesson_after("raft-election", task, "", Language::En), NARROW);
     let heartbeats: Vec<&String> =

@@ -13,7 +13,7 @@ use synod::diagram::contents::ShownMessage;
 use synod::i18n::Language;
 use synod::model::{MessageId, NodeId};
 use synod::tui::action::{LabCommand, UiCommand};
-use synod::tui::lab::pane::{Pane, Target};
+use synod::tui::lab::panes::{Pane, Target};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const SMALL: (u16, u16) = (80, 24);

@@ -2,12 +2,12 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
+use synod::explain::why::CausalHistory;
+use synod::explain::why::question::{self, Focus};
 use synod::i18n::Language;
 use synod::model::UiText;
 use synod::sim::script::LocatedText;
 use synod::tui::lab::Notice;
-use synod::why::CausalHistory;
-use synod::why::question::{self, Focus};
 
 const ELECTED: &str = "timeout n1; settle";
 

@@ -4,8 +4,8 @@
 
 use super::frame::{Frame, is_refusal};
 use super::rule::{MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, each, rule};
+use synod::explain::pseudocode::LineId;
 use synod::i18n::Language;
-use synod::pseudocode::LineId;
 
 pub const RULES: &[Rule] = &[
     rule("Algorithm: it ticks a line after one that stops", &[RAFT, PAXOS, MULTI_PAXOS], stops_are_last),

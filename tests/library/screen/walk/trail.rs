@@ -8,9 +8,9 @@ use super::rule::{
 use super::words::steps_behind;
 use crate::screen::harness::written_row;
 use std::collections::BTreeMap;
-use synod::history::timeline::Timeline;
 use synod::i18n::Language;
 use synod::model::{Event, NodeId, NodeSet, UiText};
+use synod::sim::history::timeline::Timeline;
 
 pub const RULES: &[Rule] = &[
     untidy("Trail: a change of the last key has no row", EVERYWHERE, changes_are_drawn),

@@ -7,11 +7,11 @@ use super::rule::{
 };
 use crate::screen::harness::unframed;
 use ratatui::layout::Rect;
-use synod::i18n::text_layout::width;
+use synod::explain::why::question::Part;
 use synod::model::{Datum, Event, NodeFacts, UiText};
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::lab::overlay::menu::Menu;
-use synod::why::question::Part;
+use synod::util::text_layout::width;
 
 pub const RULES: &[Rule] = &[
     untidy("Words: no outcome is in bold", EVERYWHERE, |frame| {

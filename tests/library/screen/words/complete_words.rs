@@ -11,7 +11,7 @@ use synod::model::Event;
 fn a_summary_names_the_node_whose_step_broke_a_guarantee() {
     for (language, summary) in [(Language::En, "n1, n2 and n3 apply ×2"), (Language::Zh, "n1、n2 和 n3 应用")]
     {
-        let lesson = synod::lesson::library::lesson("one-server").unwrap();
+        let lesson = synod::teaching::lesson::library::lesson("one-server").unwrap();
         let task = lesson.tasks.iter().position(|task| task.id.get_ref() == "you-decide").unwrap();
         let mut state = lesson_after("one-server", task, "→", language);
         let seen = lesson_screen(&mut state, WIDE).join("\n");

@@ -193,7 +193,7 @@ fn every_hint_fits_eighty_columns() {
 
             // Without a short form, this is the text itself.
             let short = catalog.fill(&format!("{key}-short"), &values).replace('`', "");
-            assert!(synod::i18n::text_layout::width(&short) <= 78, "{key}: {short}");
+            assert!(synod::util::text_layout::width(&short) <= 78, "{key}: {short}");
         }
     }
 }

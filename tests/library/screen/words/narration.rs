@@ -2,9 +2,9 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{app, five_node_lab, home_lab, lab, record_deliveries, screen, session};
+use synod::explain::why::CausalHistory;
+use synod::explain::why::question::{self, Focus};
 use synod::i18n::Language;
-use synod::why::CausalHistory;
-use synod::why::question::{self, Focus};
 
 /// The leader n1 is cut off with x=2 in slot 2, and n2 has just learned that x=3 is chosen there.
 pub const OVERTAKEN: &str =

@@ -1,7 +1,7 @@
 //! Tests that each guarantee of Paxos can break. Part of the library, as it changes private state.
 
-use crate::protocol::by_hand::assert_only_last_step_violates;
 use crate::protocol::paxos::Paxos;
+use crate::protocol::test_support::assert_only_last_step_violates;
 
 /// Pairs of a guarantee and a script whose last step violates it. Clients have requested X and Y.
 const BROKEN: &[(&str, &str)] = &[

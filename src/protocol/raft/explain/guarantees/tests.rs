@@ -2,7 +2,7 @@
 
 use super::super::planting::parse_log;
 use super::{Raft, Role};
-use crate::protocol::by_hand::{assert_only_last_step_violates, reboot, violated_guarantees};
+use crate::protocol::test_support::{assert_only_last_step_violates, reboot, violated_guarantees};
 
 /// Pairs of a guarantee and a script whose last step violates it. [`edit`] defines the words of a script.
 const BROKEN: &[(&str, &str)] = &[

@@ -1,11 +1,11 @@
 //! The menus that inject a bug: the featured ones, those of one line, and all of them.
 
 use super::{DIGITS, MenuItem, item};
+use crate::explain::pseudocode::{Line, Pseudocode};
 use crate::model::{InjectedBug, UiText};
-use crate::pseudocode::{Line, Pseudocode};
 use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
 use crate::tui::lab::Lab;
-use crate::tui::lab::pane::CodeRow;
+use crate::tui::lab::panes::CodeRow;
 use crate::tui::lab::story::featured;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.

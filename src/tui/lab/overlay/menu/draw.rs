@@ -1,13 +1,13 @@
 //! Draws a menu as a [list](crate::tui::widgets::list) in a window. What is typed into its filter follows the title.
 
 use super::{Menu, MenuItem};
-use crate::i18n::text_layout::width;
-use crate::model::text::join;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
 use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::list::{FILTERED_ROWS, List, ListItem};
 use crate::tui::widgets::paint::Painter;
+use crate::util::text::join;
+use crate::util::text_layout::width;
 use ratatui::layout::Rect;
 
 impl Menu {

@@ -13,8 +13,8 @@ use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ActionRow, LabAction};
-use crate::tui::lab::pages;
-use crate::tui::lab::pane::Pane;
+use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::pages;
 
 /// The column of an argument in a command that was never typed. Only error messages use it.
 const NO_COLUMN: usize = 1;

@@ -3,18 +3,18 @@
 use super::items::{literal, printed_item, row_item, situation_item, sizes};
 use super::{DIGITS, MenuItem, item, network, options, questions};
 use crate::i18n::Language;
-use crate::lesson::library::LessonCard;
 use crate::model::UiText;
 use crate::session::complete::{self, Suggestion};
 use crate::session::show::history_views;
 use crate::session::situations;
 use crate::sim::parse;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::library::LessonCard;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::home::theme_texts;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ActionRow, LabAction, Mode};
-use crate::tui::lab::pane::Target;
+use crate::tui::lab::panes::Target;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::theme::ThemeName;
 

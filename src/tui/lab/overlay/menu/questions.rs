@@ -1,10 +1,10 @@
-//! The items of the menus that `w` opens: questions about the run, which [`crate::why`] answers.
+//! The items of the menus that `w` opens: questions about the run, which [`crate::explain::why`] answers.
 
 use super::{MenuItem, item};
+use crate::explain::why::question::{self, Focus, Question, Survey};
 use crate::model::UiText;
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
-use crate::why::question::{self, Focus, Question, Survey};
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {

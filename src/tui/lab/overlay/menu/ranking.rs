@@ -1,10 +1,10 @@
-//! Filters the items of a menu by what was typed. The [search](crate::lesson::index) ranks them, and [`Tier`] adds what
+//! Filters the items of a menu by what was typed. The [search](crate::teaching::lesson::index) ranks them, and [`Tier`] adds what
 //! matters only in a menu.
 
 use super::{MenuItem, options, palette};
 use crate::i18n::{Language, MessageCatalog};
-use crate::lesson::index::{self, Document, Found, ItemIndex, Role};
 use crate::sim::parse;
+use crate::teaching::lesson::index::{self, Document, Found, ItemIndex, Role};
 use crate::tui::action::{LabCommand, UiCommand};
 
 /// The largest number of lessons among the results.

@@ -10,7 +10,6 @@
 //! ```
 
 use super::{Prompt, SuggestionText};
-use crate::i18n::text_layout::{pad, width};
 use crate::model::UiText;
 use crate::session::describe;
 use crate::tui::action::UiCommand;
@@ -19,6 +18,7 @@ use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, below, to_rect, wrapped_lines};
 use crate::tui::widgets::touch::capitalized;
+use crate::util::text_layout::{pad, width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 

@@ -5,7 +5,7 @@
 
 use super::folding::{Folding, fold};
 use super::{Arrow, Fate, MessageGroup, Row};
-use crate::diagram::contents::{ShownMessage, likeness};
+use crate::diagram::contents::{ShownMessage, grouping};
 use crate::model::NodeSet;
 use crate::tui::widgets::lanes::LaneScene;
 use crate::tui::widgets::map::Flight;
@@ -35,7 +35,7 @@ impl<'a> InFlight<'a> {
             flights.iter().position(|flight| Some(flight.message.id) == scene.map.selected_message);
 
         let mut arrows = Vec::with_capacity(flights.len());
-        for (position, grouping_key) in likeness::of_messages(&fates).into_iter().enumerate() {
+        for (position, grouping_key) in grouping::of_messages(&fates).into_iter().enumerate() {
             let flight = &flights[position];
             let (message, fate) = fates[position];
             arrows.push(Arrow {

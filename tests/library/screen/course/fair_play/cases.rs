@@ -4,7 +4,7 @@ use super::mission_ways::reach_goal;
 use super::own_moves::{THOROUGH, win_after};
 use super::player::Player;
 use synod::i18n::Language;
-use synod::lesson::lesson;
+use synod::teaching::lesson::lesson;
 use synod::tui::app::bindings::footer_keys;
 
 /// Presses keys at `lesson/task`.

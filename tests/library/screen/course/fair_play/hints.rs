@@ -2,9 +2,9 @@
 
 use super::player::{Player, has_words_of, squeezed};
 use super::rule::Rule;
-use synod::lesson::markup::plain;
-use synod::lesson::sheet::TextRole;
 use synod::model::Event;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::sheet::TextRole;
 use synod::tui::lab::mission::Stage;
 use synod::tui::lesson::update::refresh;
 

@@ -2,8 +2,8 @@
 
 use crate::common::random::Rng;
 use crate::screen::driver::{parse, send};
-use synod::lesson::Runner;
 use synod::model::Facts;
+use synod::teaching::lesson::Runner;
 use synod::tui::app::State;
 
 /// Generous, because a search that gives up fails the test, and one that finds a way stops early.

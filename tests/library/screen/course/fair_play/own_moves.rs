@@ -4,9 +4,9 @@
 
 use super::player::Player;
 use crate::common::random::Rng;
-use synod::lesson::Runner;
 use synod::model::Event;
 use synod::sim::script::ScriptCommand;
+use synod::teaching::lesson::Runner;
 
 /// The attempts at a state that must have a win. They end at the first one.
 pub const THOROUGH: usize = 1000;

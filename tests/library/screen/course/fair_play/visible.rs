@@ -6,8 +6,8 @@ use crate::screen::course::arrow_selection::cell_of;
 use crate::screen::course::lesson::NORMAL;
 use crate::screen::driver::press_without_frames;
 use std::collections::BTreeSet;
-use synod::lesson::Page;
-use synod::lesson::markup::plain;
+use synod::teaching::lesson::Page;
+use synod::teaching::lesson::markup::plain;
 use synod::tui::lab::mission::Stage;
 
 pub fn check(player: &mut Player) {

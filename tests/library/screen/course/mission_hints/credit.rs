@@ -7,7 +7,7 @@ use crate::screen::course::missions::{assert_shows, open};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, screen, screen_prose};
 use synod::i18n::Language;
-use synod::progress::record::Progress;
+use synod::teaching::progress::record::Progress;
 
 const PLAYED_MOVE: &str = "synod played a move in this run. To earn credit, undo it (u) or rewind (R).";
 const PLAYED_ENDING: &str = "The ending with synod’s moves earns no credit.";
@@ -175,7 +175,7 @@ fn the_warning_about_unsaved_progress_hides_no_hint_and_no_win() {
     assert_shows_both(&mut mission, "H", "Any of the three");
     assert_shows_both(&mut mission, &format!("3 k {REST}"), "Solved!");
 
-    let cable = synod::lesson::lesson("one-decides").unwrap().task("cable").unwrap();
+    let cable = synod::teaching::lesson::lesson("one-decides").unwrap().task("cable").unwrap();
     let mut exercise =
         App(crate::screen::course::lesson::lesson_after("one-decides", cable, "", Language::En));
     exercise.store = mission.store.take();

@@ -12,7 +12,7 @@ use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::lab::overlay::menu::Menu;
-use synod::tui::lab::pane::Target;
+use synod::tui::lab::panes::Target;
 use synod::tui::widgets::frame::has_frames;
 use synod::tui::widgets::paint::to_rect;
 

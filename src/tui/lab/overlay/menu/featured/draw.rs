@@ -2,13 +2,13 @@
 
 use super::{Edit, Excerpt, protocol_name};
 use crate::diagram::free_rows::FreeRows;
-use crate::i18n::text_layout::{cut, width, wrap};
-use crate::pseudocode::Pseudocode;
+use crate::explain::pseudocode::Pseudocode;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
 use crate::tui::widgets::list::List;
 use crate::tui::widgets::paint::{Painter, below, cut_top};
+use crate::util::text_layout::{cut, width, wrap};
 use ratatui::layout::Rect;
 
 const MIN_LIST_ROWS: u16 = 4;

@@ -1,0 +1,45 @@
+//! The levels for a two-phase commit server: the participant, then the coordinator.
+//!
+//! A level tests the server on the steps of synod's own nodes that it `includes`. For example, the level `decide` has
+//! the steps that are `about` a `yes` or a `no` message. `about` is the kind of a message, the name of a timer, or
+//! `request`. A level's name selects its title in the catalog.
+
+use super::{Level, TestSuite};
+use crate::model::NodeId;
+use crate::protocol::two_phase_commit::fields;
+use crate::teaching::practice::ObservedStep;
+
+pub(super) static SUITE: TestSuite = TestSuite {
+    protocol: "two-phase-commit",
+    levels: &[
+        // The participant.
+        Level { name: "prepare", includes: |case| case.about == "prepare" },
+        Level { name: "outcome", includes: |case| ["commit", "abort"].contains(&case.about) },
+        Level { name: "doubt", includes: is_inquiry_timeout },
+        // The coordinator. Its timer for the votes is called `patience`.
+        Level { name: "begin", includes: |case| case.about == "request" },
+        Level { name: "decide", includes: |case| ["yes", "no"].contains(&case.about) },
+        Level { name: "silence", includes: |case| is_vote_timeout(case) || is_inquiry(case) },
+    ],
+    scripted_runs: &[],
+    // No level checks work that a server leaves for later.
+    check_postponed: |_, _, _| None,
+};
+
+/// Whether a participant in doubt has waited long enough to ask. Its timer has the same name as its message.
+fn is_inquiry_timeout(case: &ObservedStep<'_>) -> bool {
+    case.about == "inquire" && case.step.message.is_none()
+}
+
+/// Whether a node is asked for the outcome of a transaction.
+fn is_inquiry(case: &ObservedStep<'_>) -> bool {
+    case.about == "inquire" && case.step.message.is_some()
+}
+
+/// Whether the coordinator stops waiting for the votes on its only open transaction. With several transactions, the
+/// correct one to abort depends on how long each has waited.
+fn is_vote_timeout(case: &ObservedStep<'_>) -> bool {
+    let coordinator = case.before.node(NodeId::FIRST);
+    let open_transactions = coordinator.field(fields::OPEN.name).map_or(0, |open| open.length());
+    case.about == "patience" && open_transactions == 1
+}

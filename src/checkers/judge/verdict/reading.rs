@@ -1,0 +1,157 @@
+//! Chooses the *reading* of a trace: the [`ClockAlignment`] of its files on the clock, and the [`LineOrder`].
+//!
+//! The files are read in the order given, and the first reading that passes counts. A saved run relies on that choice.
+//!
+//! But some faulty traces look like correct ones whose files were given newest first, or whose clock has stepped back.
+//! So a verdict that rests on an [`AssumedOrder`] of a node's own lines is withheld, and the run is inconclusive.
+
+use super::{JudgeError, JudgeOptions, Judgement, VerdictKind, judge_runs, worst_of};
+use crate::checkers::judge::file::{LineOrder, NamedPath};
+use crate::checkers::judge::input::Input;
+use crate::checkers::judge::placement::ClockAlignment;
+use crate::conformance::AssumedOrder;
+
+/// The runs of one reading. Several files always hold a single run.
+type Judged = Result<Vec<Judgement>, JudgeError>;
+
+/// What the runs are for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Purpose {
+    Report,
+    /// The lab, or a saved run.
+    Replay,
+}
+
+/// Checks all runs of a trace.
+pub(super) fn choose(files: &[NamedPath], purpose: Purpose, options: &JudgeOptions) -> Judged {
+    let mut input = Input::open(files, &options.renames).map_err(JudgeError::InLine)?;
+    let mut runs = with_best_placement(&mut input, options)?;
+
+    // A harness's file has no place in the given order. At equal times, it logs a crash after the node's last line.
+    if let [run] = &runs[..]
+        && !run.is_right()
+        && input.can_reread()
+        && let Some(mut reordered) = input.with_last(&run.recording.harness_files())
+        && let other = with_best_placement(&mut reordered, options)
+        && passes(&other)
+    {
+        (input, runs) = (reordered, other?);
+    }
+
+    for run in &mut runs {
+        run.assumed_order = assumed_order(run);
+    }
+    if !input.can_reread() {
+        return Ok(runs);
+    }
+
+    for placement in [ClockAlignment::ShortestRun, ClockAlignment::NearPrevious] {
+        if runs.iter().all(|run| run.assumed_order.is_none()) {
+            break;
+        }
+        let as_given = judge_once(&mut input, placement, LineOrder::ByFile, options).unwrap_or_default();
+        if as_given.len() == runs.len() {
+            for (run, as_given) in runs.iter_mut().zip(as_given) {
+                settle_order(run, as_given, purpose);
+            }
+        }
+    }
+
+    // A shell lists `raft.log` before the older `raft.log.1`.
+    if let [run] = &mut runs[..]
+        && run.outcome().is_failure()
+        && let Some(change) = run.recording.unproven_change_of_file()
+        && passes(&with_best_placement(&mut input.reversed(), options))
+    {
+        run.assumed_order = Some(change);
+    }
+    Ok(runs)
+}
+
+/// Where the reading of a run departs from what the trace says about the order of a node's lines.
+fn assumed_order(run: &Judgement) -> Option<AssumedOrder> {
+    if run.outcome() == VerdictKind::Unchecked {
+        return None;
+    }
+
+    let reordering = run.recording.unproven_reordering();
+    if run.outcome().is_failure() {
+        reordering.or_else(|| run.recording.change_of_file_against_times())
+    } else {
+        reordering
+    }
+}
+
+/// Gives a verdict to a run with an assumed order, if the reading that keeps the given order of each node's lines
+/// agrees with it or passes.
+fn settle_order(run: &mut Judgement, as_given: Judgement, purpose: Purpose) {
+    if run.assumed_order.is_none() || assumed_order(&as_given).is_some() {
+        return;
+    }
+
+    // What looks like a pause may be a file that was placed in the wrong day or hour.
+    let is_merged_reliably = !as_given.recording.has_assumed_pause || as_given.recording.is_concatenation();
+    let (assumed, given) = (run.outcome_as_read(), as_given.outcome());
+    let both_fail = assumed.is_failure() && given.is_failure();
+    let both_pass = assumed.max(given) <= VerdictKind::PartlyChecked;
+    if both_pass || (assumed == given && run.rule_as_read() == as_given.rule()) {
+        run.assumed_order = None;
+    } else if as_given.is_right() && !as_given.recording.contradicts_dates() {
+        *run = as_given;
+    } else if both_fail && purpose == Purpose::Report && is_merged_reliably {
+        // The assumed order blames another step.
+        *run = Judgement { is_replayed: false, ..as_given };
+    }
+}
+
+/// Checks a trace with the first placement, or with the second if only that passes.
+fn with_best_placement(input: &mut Input, options: &JudgeOptions) -> Judged {
+    let shortest = with_placement(input, ClockAlignment::ShortestRun, options);
+    if passes(&shortest) || !input.has_two_placements() {
+        return shortest;
+    }
+
+    let near_previous = with_placement(input, ClockAlignment::NearPrevious, options);
+    if passes(&near_previous) { near_previous } else { shortest }
+}
+
+/// Checks a trace whose lines are first taken as they are written.
+///
+/// If merging the files by their terms gives a milder verdict, that counts, and so does a pass with the lines sorted by
+/// time.
+fn with_placement(input: &mut Input, placement: ClockAlignment, options: &JudgeOptions) -> Judged {
+    if !input.can_reread() {
+        return judge_once(input, placement, LineOrder::ByTerm, options);
+    }
+
+    let mut runs = judge_once(input, placement, LineOrder::AsWritten, options)?;
+    if input.has_several_files() && !runs.iter().all(Judgement::is_right) {
+        let by_term = judge_once(input, placement, LineOrder::ByTerm, options)?;
+        if by_term[worst_of(&by_term)].rank() < runs[worst_of(&runs)].rank() {
+            runs = by_term;
+        }
+    }
+
+    let may_be_due_to_order = runs.iter().any(|run| !run.is_right() && run.may_have_lines_out_of_order());
+    if may_be_due_to_order {
+        let by_time = judge_once(input, placement, LineOrder::ByTime, options)?;
+        if by_time.iter().all(Judgement::is_right) {
+            return Ok(by_time);
+        }
+    }
+    Ok(runs)
+}
+
+fn judge_once(
+    input: &mut Input,
+    placement: ClockAlignment,
+    order: LineOrder,
+    options: &JudgeOptions,
+) -> Judged {
+    let runs = input.runs(order, placement).map_err(JudgeError::InLine)?;
+    judge_runs(runs, options).map_err(JudgeError::Other)
+}
+
+fn passes(judged: &Judged) -> bool {
+    judged.as_ref().is_ok_and(|runs| runs.iter().all(Judgement::is_right))
+}

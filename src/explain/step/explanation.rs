@@ -1,0 +1,411 @@
+//! Picks the explanation of a step or a phase: at most three sentences about its [net change](mod@net_change).
+//!
+//! 1. The *main* statement, which has the highest [rank](super::Rank), gives the outcome.
+//! 2. The other changes and the refusals are *news*. If there is too much of it, it is summarized.
+//! 3. The outcome's cause and lesser details take the room that is left.
+//! 4. The chosen sentences are put into the order of events, as far as they concern the same nodes.
+//!
+//! An [`StepDescription`] lists what happened in one step as [`Statement`]s, each with a [`Weight`] that says how much it
+//! matters. A *phase* is a series of steps that are explained together. For example, the steps in which n2 and n3
+//! vote for n1 yield one statement about both, and if n1 then becomes leader, that is the main one.
+
+use super::idle::follows_heartbeat;
+use super::order::{Occurrence, TimedSentence, chronological};
+use super::statement::Detail;
+use super::{
+    Form, Impact, Rank, Sentence, Statement, StepContext, StepDescriber, StepDescription, Weight, event,
+    is_idle,
+};
+use crate::i18n::MessageCatalog;
+use crate::model::{Event, NodeId, NodeSet, UiText};
+use crate::protocol::classify::is_rejection;
+use crate::sim::history::History;
+use crate::sim::history::timeline::Timeline;
+use crate::util::text::grouped;
+use net_change::{join_violator, merge_lookalikes, net_change, summarize};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+mod net_change;
+
+const MAX_SENTENCES: usize = 3;
+/// The ways to summarize, by the part of a wording that each uses, and the amount of news that calls for it. Those that
+/// lose little are worth it to make room for the cause.
+const SUMMARIES: [(Option<&str>, usize); 3] = [(None, 2), (Some("general"), 2), (Some("summary"), 3)];
+/// The number of idle steps after which the search for the latest news ends.
+const MAX_IDLE_STEPS: usize = 20_000;
+
+/// At most three sentences, in the order of events.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Explanation {
+    pub sentences: Vec<Sentence>,
+    /// The index of the sentence that matters most.
+    pub outcome: usize,
+    /// The number of the step whose rule words this sentence. It is the first, if several nodes did the same.
+    #[cfg(feature = "screen")]
+    pub step: Option<u64>,
+    /// The number of the first step that is explained.
+    #[cfg(feature = "screen")]
+    pub first_step: u64,
+    /// The [late reporter](StepDescription::late_reporter) of the last step.
+    #[cfg(feature = "screen")]
+    pub late_reporter: Option<NodeId>,
+    /// The short form of that sentence, for a screen that would cut it off.
+    pub gist: Option<Sentence>,
+    /// The index of the sentence to leave out where space is short. Two sentences always stay.
+    pub dispensable: Option<usize>,
+    /// Whether the last sentence names a violation.
+    pub ends_with_violation: bool,
+}
+
+impl Explanation {
+    /// Explains the latest step after the number `after` that is not an idle heartbeat, or else the last one.
+    pub fn of_latest_news(history: &History, after: u64) -> Option<(Explanation, Vec<StepDescription>)> {
+        let timeline = Timeline::of(history);
+        let mut reader = StepDescriber::new(history);
+        let current = timeline.current_step_number();
+
+        // Dropping a whole broadcast takes several steps, which are explained together.
+        let drops = trailing_drops(&timeline);
+        if drops > 1 {
+            return Explanation::with_descriptions(history, drops);
+        }
+
+        for number in (after + 1..=current).rev().take(MAX_IDLE_STEPS) {
+            // Only a replay shows whether a bug acted in an idle step. That is checked for the current step alone.
+            if number != current && is_idle(&timeline, number) {
+                continue;
+            }
+            let description = reader.read(timeline.moment_id(number)?)?;
+            if !description.is_idle(&timeline) {
+                let descriptions = vec![description];
+                return Some((Explanation::of(&descriptions, &reader.scene()?), descriptions));
+            }
+        }
+        Explanation::with_descriptions(history, 1)
+    }
+
+    /// Explains the steps that led to the current moment as one phase.
+    pub fn of_last_steps(history: &History, count: usize) -> Option<Explanation> {
+        Explanation::with_descriptions(history, count).map(|(explanation, _)| explanation)
+    }
+
+    /// The same, with the accounts of those steps.
+    pub fn with_descriptions(history: &History, count: usize) -> Option<(Explanation, Vec<StepDescription>)> {
+        let timeline = Timeline::of(history);
+        let mut reader = StepDescriber::new(history);
+        let first = (timeline.current_step_number() + 1).saturating_sub(count as u64);
+
+        let moments =
+            (first..=timeline.current_step_number()).filter_map(|number| timeline.moment_id(number));
+        let descriptions: Vec<StepDescription> = moments.filter_map(|moment| reader.read(moment)).collect();
+        Some((Explanation::of(&descriptions, &reader.scene()?), descriptions))
+    }
+
+    /// Explains consecutive steps, the last of which has led to this scene.
+    pub fn of(descriptions: &[StepDescription], context: &StepContext<'_>) -> Explanation {
+        let violation = first_violation(descriptions);
+        let mut statements = net_change(descriptions, context);
+        // A summary would lose the cause of a violation.
+        statements = match violation {
+            None => make_room(merge_lookalikes(statements), descriptions),
+            Some(_) => join_violator(statements, descriptions),
+        };
+
+        let Some(selection) = Selection::of(&statements, descriptions) else { return Explanation::default() };
+        Explanation {
+            #[cfg(feature = "screen")]
+            first_step: descriptions[0].step.number,
+            #[cfg(feature = "screen")]
+            late_reporter: descriptions.last().and_then(StepDescription::late_reporter),
+            ..selection.explain(violation, descriptions)
+        }
+    }
+
+    /// The whole text, followed by ever shorter versions for where space is short.
+    pub fn versions(&self, catalog: &MessageCatalog) -> Vec<String> {
+        let without = |omitted: Option<usize>| {
+            let kept = self.sentences.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
+            catalog.join_sentences(kept.map(|(_, sentence)| sentence.render(catalog)))
+        };
+        let outcomes = self.sentences.get(self.outcome).into_iter().chain(&self.gist);
+
+        let mut versions = vec![without(None), without(self.dispensable)];
+        versions.extend(outcomes.map(|outcome| outcome.render(catalog)));
+        versions.dedup();
+        versions
+    }
+}
+
+/// Summarizes statements for as long as there is too much news, the least important first.
+fn make_room(mut statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
+    let ranks: BTreeSet<Rank> = statements.iter().map(Statement::rank).collect();
+    for (part, too_much) in SUMMARIES {
+        for rank in &ranks {
+            if Selection::of(&statements, descriptions)
+                .is_none_or(|selection| selection.news.len() < too_much)
+            {
+                break;
+            }
+            statements = summarize(statements, part, *rank);
+        }
+    }
+    statements
+}
+
+/// The statements that are worth mentioning. Each list begins with the most important.
+struct Selection<'a> {
+    main: &'a Statement,
+    /// What must not be left out: the other changes, the refusals, and more of the main statement's kind.
+    news: Vec<&'a Statement>,
+    /// Bookkeeping, and messages that were lost or made no difference.
+    details: Vec<&'a Statement>,
+}
+
+impl<'a> Selection<'a> {
+    fn of(statements: &'a [Statement], descriptions: &[StepDescription]) -> Option<Selection<'a>> {
+        let main_index = index_of_main(statements, descriptions)?;
+        let main = &statements[main_index];
+        let earlier = statements[..main_index].iter().filter(|other| !is_implied(other, main));
+
+        let mut others: Vec<&Statement> = earlier.chain(&statements[main_index + 1..]).collect();
+        others.retain(|other| adds_to(other, main) || counts_against(other, main, descriptions));
+        others.sort_by_key(|other| Reverse(other.rank()));
+        let is_news = |other: &&Statement| {
+            other.weight >= Weight::Change
+                || other.has_wording_of(main)
+                || counts_against(other, main, descriptions)
+        };
+        let (news, mut details): (Vec<_>, Vec<_>) = others.into_iter().partition(is_news);
+
+        // Beside what the nodes did, lost messages matter only if they are most of the phase.
+        let lost = descriptions.iter().filter(|description| description.step.drop_cause.is_some()).count();
+        let is_action = main.rule.is_some() || main.is_choice();
+        if is_action && 2 * lost <= descriptions.len() {
+            details.retain(|detail| detail.rule.is_some());
+        }
+        Some(Selection { main, news: each_node_first(news, main), details })
+    }
+
+    fn explain(&self, violation: Option<TimedSentence>, descriptions: &[StepDescription]) -> Explanation {
+        let main = self.main;
+        let ends_with_violation = violation.is_some();
+        let consequence = main.consequence().map(|consequence| TimedSentence::of(consequence, main));
+        let (usual_consequence, specific_consequence) = match main.consequence {
+            Detail::Usual => (consequence.filter(|_| !main.is_bug), None),
+            _ => (None, consequence),
+        };
+
+        // When room is short, the cause gives way to the news, unless it explains a violation.
+        let mut essential: Vec<TimedSentence> = self.news.iter().map(|news| brief(news)).collect();
+        essential.extend(specific_consequence);
+        let is_crowded = !ends_with_violation && essential.len() >= MAX_SENTENCES - 1;
+        let cause = main.cause().filter(|_| !is_crowded);
+        let has_cause = cause.is_some();
+
+        // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
+        let mut outcome = main.outcome(if is_crowded { Form::Brief } else { Form::Full });
+        let mut replies =
+            replies_to_clients(descriptions, std::iter::once(main).chain(self.news.iter().copied()));
+        if has_caused_reply(main, descriptions) && outcome.can_take_addition() {
+            outcome.mention_reply();
+            replies = None;
+        }
+
+        let opening = std::iter::once(outcome).chain(cause).map(|sentence| TimedSentence::of(sentence, main));
+        let mut chosen: Vec<TimedSentence> =
+            opening.chain(violation).chain(essential).chain(replies).collect();
+        self.add_details(&mut chosen);
+        chosen.extend(usual_consequence);
+        chosen.truncate(MAX_SENTENCES);
+
+        // On a small screen too, the cause goes before any news.
+        let is_last_needed = ends_with_violation || !self.news.is_empty();
+        let dispensable = if has_cause && is_last_needed { 1 } else { MAX_SENTENCES - 1 };
+        let order = chronological(&chosen);
+        let place_of = |index| order.iter().position(|other| *other == index);
+        Explanation {
+            sentences: order.iter().map(|index| chosen[*index].sentence.clone()).collect(),
+            outcome: place_of(0).unwrap_or_default(),
+            #[cfg(feature = "screen")]
+            step: main.occurrences.first().map(|occurrence| occurrence.step),
+            gist: Some(main.outcome(Form::Short)),
+            dispensable: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
+            ends_with_violation,
+            ..Explanation::default()
+        }
+    }
+
+    /// Adds all details of a rule or none, and likewise the losses. To name only some would deny the others.
+    fn add_details(&self, chosen: &mut Vec<TimedSentence>) {
+        let by_rule = self.details.iter().map(|detail| (detail.rule.map(|rule| rule.name), *detail));
+        for (_, details) in grouped(by_rule) {
+            if chosen.len() + details.len() <= MAX_SENTENCES {
+                chosen.extend(details.into_iter().map(brief));
+            }
+        }
+    }
+}
+
+fn brief(statement: &Statement) -> TimedSentence {
+    TimedSentence::of(statement.outcome(Form::Brief), statement)
+}
+
+/// Moves news about nodes that are already named to the end, so that each node gets a sentence before any gets two.
+fn each_node_first<'a>(news: Vec<&'a Statement>, main: &Statement) -> Vec<&'a Statement> {
+    let mut named = main.actors();
+    let (mut first, later): (Vec<_>, Vec<_>) = news.into_iter().partition(|statement| {
+        let adds_node = !statement.actors().without(named).is_empty();
+        named = named.union(statement.actors());
+        adds_node || statement.is_choice()
+    });
+    first.extend(later);
+    first
+}
+
+impl StepDescription {
+    /// Whether the step belongs to a round of heartbeats and is no news.
+    pub(crate) fn is_idle(&self, timeline: &Timeline<'_>) -> bool {
+        let number = self.step.number;
+        let cannot_arrive = self.step.drop_cause.is_some() && follows_heartbeat(timeline, number);
+        cannot_arrive || (is_idle(timeline, number) && self.main().weight < Weight::Bug)
+    }
+}
+
+/// The number of steps at the end in which the user dropped messages of one node.
+fn trailing_drops(timeline: &Timeline<'_>) -> usize {
+    let Some(sender) = sender_of_drop(timeline, timeline.current_step_number()) else { return 0 };
+    let steps = (1..=timeline.current_step_number()).rev();
+    steps.take_while(|number| sender_of_drop(timeline, *number) == Some(sender)).count()
+}
+
+/// If the user dropped a message in this step, the node that sent it.
+fn sender_of_drop(timeline: &Timeline<'_>, number: u64) -> Option<NodeId> {
+    let moment = timeline.moment(number)?;
+    if moment.is_scheduled || !matches!(moment.event, Event::Drop(_)) {
+        return None;
+    }
+    Some(timeline.message(number)?.from())
+}
+
+/// Finds the statement that matters most. If the last step violates a guarantee, it is one about that step's node.
+/// Among equal ranks, a node's action wins over an event, and then the earliest statement wins.
+fn index_of_main(statements: &[Statement], descriptions: &[StepDescription]) -> Option<usize> {
+    let violating_node = match descriptions.last() {
+        Some(last) if !last.step.violations.is_empty() => last.step.node,
+        _ => None,
+    };
+
+    let best = (0..statements.len()).max_by_key(|&index| {
+        let statement = &statements[index];
+        let is_by_violator = violating_node.is_some_and(|node| statement.actors().contains(node));
+        (is_by_violator, statement.rank(), statement.rule.is_some(), Reverse(index))
+    })?;
+    Some(index_of_last_ignored(&statements[best], statements).unwrap_or(best))
+}
+
+/// If a node has only ignored messages, the last of them leads. The trail may have left no place for an earlier one.
+fn index_of_last_ignored(first: &Statement, statements: &[Statement]) -> Option<usize> {
+    let is_alike = |other: &Statement| {
+        let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
+        is_ignored_message && other.rank() == first.rank() && other.actors() == first.actors()
+    };
+    if !is_alike(first) {
+        return None;
+    }
+
+    let last_step =
+        |index: usize| statements[index].occurrences.iter().map(|occurrence| occurrence.step).max();
+    let alike = (0..statements.len()).filter(|index| is_alike(&statements[*index]));
+    alike.max_by_key(|index| (last_step(*index), Reverse(*index)))
+}
+
+/// Whether an earlier statement is an ordinary part of the main one's own steps, such as the term that precedes a vote.
+fn is_implied(other: &Statement, main: &Statement) -> bool {
+    let is_main_step = |step| main.occurrences.iter().any(|occurrence| occurrence.step == step);
+    other.rule.is_some()
+        && other.weight <= Weight::Change
+        && other.occurrences.iter().all(|occurrence| is_main_step(occurrence.step))
+}
+
+/// Whether a statement that did not lead to the main one adds anything to it.
+fn adds_to(other: &Statement, main: &Statement) -> bool {
+    // A node that has just given something up no longer waits for what it was counting.
+    let is_of_same_nodes = other.actors().without(main.actors()).is_empty();
+    if other.weight == Weight::Tally && main.weight == Weight::Loss && is_of_same_nodes {
+        return false;
+    }
+
+    // That a node ignored a message matters only if nothing else happened.
+    let is_ignored_message = other.rule.is_some() && other.rank().weight == Weight::Ignored;
+    !is_ignored_message || main.rank() == other.rank()
+}
+
+/// Whether a statement tells of a rejection among the replies that the main one counts. Even if the node ignores it, its
+/// sender would otherwise seem not to have answered.
+fn counts_against(other: &Statement, main: &Statement, descriptions: &[StepDescription]) -> bool {
+    let is_count = main.weight == Weight::Tally && main.optional("quorum").is_truthy();
+    if !is_count || other.actors() != main.actors() {
+        return false;
+    }
+
+    let description =
+        descriptions.iter().find(|description| description.step.number == other.occurrences[0].step);
+    description.and_then(|description| description.step.message.as_deref()).is_some_and(is_rejection)
+}
+
+/// Whether only one step replies to clients, and this statement is its main one and the reason for that.
+fn has_caused_reply(main: &Statement, descriptions: &[StepDescription]) -> bool {
+    let mut replying = descriptions.iter().filter(|description| !description.replies.is_empty());
+    let (Some(only), None) = (replying.next(), replying.next()) else { return false };
+    only.has_reply_to(main) && only.main().outcome(Form::Full).says_the_same(&main.outcome(Form::Full))
+}
+
+/// Names the nodes that replied to a client, if any did. `statements` are the others that will be told.
+fn replies_to_clients<'a>(
+    descriptions: &[StepDescription],
+    statements: impl Iterator<Item = &'a Statement>,
+) -> Option<TimedSentence> {
+    let replying: Vec<&StepDescription> =
+        descriptions.iter().filter(|description| !description.replies.is_empty()).collect();
+    let nodes: NodeSet = replying.iter().filter_map(|description| description.step.node).collect();
+
+    let text = match replying[..] {
+        [] => return None,
+        // The outcome may be about another command, so a single reply names its own.
+        [only] if only.replies.len() == 1 && !only.decides_one_value() => {
+            UiText::plain("account.replies.one").with("command", &only.replies[0])
+        }
+        _ => {
+            let count: usize = replying.iter().map(|description| description.replies.len()).sum();
+            UiText::plain("account.replies.outcome").with("count", count)
+        }
+    };
+    let sentence = Sentence::clause_of(text.with("node", nodes), Weight::Success);
+
+    // A reply is the last thing that a node does in its step. It also follows the whole of a series that has led to it.
+    let mut occurrences: Vec<Occurrence> =
+        replying.iter().map(|description| Occurrence::in_account(description, usize::MAX)).collect();
+    let steps: BTreeSet<u64> = replying.iter().map(|description| description.step.number).collect();
+    let causes =
+        statements.filter(|statement| statement.occurrences.iter().any(|at| steps.contains(&at.step)));
+    for occurrence in causes.flat_map(|statement| &statement.occurrences) {
+        if occurrence.node.is_some_and(|node| nodes.contains(node)) {
+            occurrences.push(Occurrence { index: usize::MAX, ..*occurrence });
+        }
+    }
+    // The first one at each node decides the order of the sentences.
+    occurrences.sort_unstable_by_key(|occurrence| Reverse(*occurrence));
+    Some(TimedSentence { sentence, occurrences, rank: Rank::of(Weight::Change, Impact::Change) })
+}
+
+/// Names the first guarantee that these steps violate.
+fn first_violation(descriptions: &[StepDescription]) -> Option<TimedSentence> {
+    let violation = descriptions.iter().flat_map(|description| &description.step.violations).next()?;
+    let text = UiText::plain("account.violates.outcome").with("kind", event::guarantee(violation));
+    Some(TimedSentence {
+        sentence: Sentence::clause_of(text, Weight::Bug),
+        occurrences: vec![Occurrence::LAST],
+        rank: Rank::LOWEST,
+    })
+}

@@ -1,0 +1,235 @@
+//! Condenses the statements of a phase into its *net change*, which has each kind of thing that happened once.
+//!
+//! 1. What a later step has outdated is dropped, such as an earlier count of votes.
+//! 2. A *series* becomes one statement: a node has followed one rule for several entries, slots or transactions.
+//! 3. Nodes that did the same share a statement.
+//! 4. If there are still too many for an explanation, [`summarize`] gives up the details in which they differ.
+
+use crate::explain::step::order::Occurrence;
+use crate::explain::step::statement::Detail;
+use crate::explain::step::{
+    Form, Narrator, Rank, Statement, StepContext, StepDescription, Weight, acknowledges_heartbeat,
+};
+use crate::model::{Datum, Event};
+use crate::protocol::classify::is_acknowledgment;
+use crate::sim::history::timeline::Timeline;
+use crate::util::text::join;
+use std::collections::BTreeSet;
+
+/// The net change of consecutive steps, the last of which has led to this scene.
+pub(super) fn net_change(descriptions: &[StepDescription], context: &StepContext<'_>) -> Vec<Statement> {
+    let narrator = Narrator::of(context.cluster.profile());
+    let mut statements = current_statements(&without_lost_heartbeat_replies(descriptions, context), narrator);
+    (narrator.update)(&mut statements, context);
+
+    let series = into_series(statements, descriptions);
+    let mut statements = merge(series.into_iter().flat_map(|series| join_series(series, narrator)));
+    (narrator.conclude)(&mut statements, context);
+    statements
+}
+
+/// Beside an acknowledgment of entries, a lost one of a heartbeat would be taken for another of those.
+fn without_lost_heartbeat_replies<'a>(
+    descriptions: &'a [StepDescription],
+    context: &StepContext<'_>,
+) -> Vec<&'a StepDescription> {
+    let timeline = Timeline::through(context.history, context.previous);
+    let answers_heartbeat = |description: &StepDescription| {
+        description.step.message.as_deref().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
+    };
+    let answers_entries = |description: &StepDescription| {
+        description.step.message.as_deref().is_some_and(is_acknowledgment) && !answers_heartbeat(description)
+    };
+
+    let mut kept = Vec::from_iter(descriptions);
+    if descriptions.iter().any(answers_entries) {
+        kept.retain(|description| description.step.drop_cause.is_none() || !answers_heartbeat(description));
+    }
+    kept
+}
+
+/// The statements of the steps in order, without the counts that a later one has made outdated.
+fn current_statements(descriptions: &[&StepDescription], narrator: &Narrator) -> Vec<Statement> {
+    let mut statements: Vec<Statement> = Vec::new();
+    let mut counts: Vec<Statement> = Vec::new();
+    for statement in descriptions.iter().copied().flat_map(statements_of) {
+        if statement.rule.is_some() && statement.weight >= Weight::Tally {
+            counts.retain(|count| !is_outdated(count, &statement, narrator));
+        }
+        if is_count(&statement) { counts.push(statement) } else { statements.push(statement) }
+    }
+
+    statements.extend(counts);
+    statements.sort_by_key(|statement| statement.occurrences[0]);
+    statements
+}
+
+/// The statements of a step, each with its place in time.
+fn statements_of(description: &StepDescription) -> Vec<Statement> {
+    let chosen = description.chosen.iter().map(|chosen| &chosen.statement);
+    let mut statements = match crash_with_bug(description) {
+        Some(crash) => vec![crash],
+        None => description.statements().into_iter().chain(chosen).cloned().collect(),
+    };
+    for (index, statement) in statements.iter_mut().enumerate() {
+        statement.occurrences = vec![Occurrence::in_account(description, index)];
+    }
+    statements
+}
+
+/// A crash in which a bug acts. What the bug loses takes the place of the usual cause.
+fn crash_with_bug(description: &StepDescription) -> Option<Statement> {
+    let Event::Crash(_) = description.step.event else { return None };
+    let bug = description.actions.iter().find(|action| action.weight == Weight::Bug)?;
+
+    let mut crash = description.event.clone();
+    crash.cause = Detail::Other(bug.outcome(Form::Full));
+    crash.consequence = bug.cause().map_or(Detail::Omitted, Detail::Other);
+    Some(crash)
+}
+
+/// Whether a statement says how far one node has come. Bookkeeping that names a list of nodes says who took part, and
+/// would be wrong without some of them.
+fn is_count(statement: &Statement) -> bool {
+    statement.weight == Weight::Tally && !statement.outcome(Form::Full).can_be_shared()
+}
+
+/// Whether a count has been overtaken by its node's next action on the same slot or transaction.
+fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> bool {
+    let positions = narrator.position_of(count).zip(narrator.position_of(later));
+    let is_about_other = positions.is_some_and(|(ours, theirs)| ours != theirs);
+    let is_bookkeeping = || later.weight == Weight::Tally && !is_count(later);
+    !is_about_other && count.actors() == later.actors() && !is_bookkeeping()
+}
+
+/// Groups the statements that belong to one series. A step that violates a guarantee keeps its own, with their causes.
+fn into_series(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Vec<Statement>> {
+    let violating = descriptions.iter().filter(|description| !description.step.violations.is_empty());
+    let violating: Vec<u64> = violating.map(|description| description.step.number).collect();
+
+    let mut all: Vec<Vec<Statement>> = Vec::new();
+    for statement in statements {
+        let can_join = !violating.contains(&statement.occurrences[0].step);
+        match all.iter_mut().find(|series| can_join && statement.continues(&series[0])) {
+            Some(series) => series.push(statement),
+            None => all.push(vec![statement]),
+        }
+    }
+    all
+}
+
+/// One statement for a series, unless that is about a single position.
+fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
+    // The last step that has had an effect gives the values. `max_by_key` returns the last among equals.
+    let latest = series.iter().max_by_key(|statement| statement.rank());
+    let Some(latest) = latest.filter(|_| series.len() > 1) else { return series };
+    let mut joined = latest.for_series(&series);
+
+    // A wording such as "appends up to index 3" needs no list, and the cause of the last step still fits it.
+    if !joined.outcome(Form::Full).mentions("span") {
+        let others = series.iter().filter(|statement| !std::ptr::eq(*statement, latest));
+        joined.occurrences.extend(others.flat_map(|statement| &statement.occurrences));
+        return vec![joined];
+    }
+
+    let positions: BTreeSet<u64> = series.iter().flat_map(|statement| narrator.span_of(statement)).collect();
+    if positions.len() < 2 {
+        return series;
+    }
+    joined.set("span", ranges(&positions)).omit_details();
+    joined.occurrences = series.into_iter().flat_map(|statement| statement.occurrences).collect();
+    vec![joined]
+}
+
+/// Numbers as a list of ranges, such as `1–3, 5`.
+fn ranges(numbers: &BTreeSet<u64>) -> String {
+    let numbers = Vec::from_iter(numbers);
+    let runs = numbers.chunk_by(|one, next| **one + 1 == **next);
+    join(runs.map(|run| Datum::range(*run[0], *run[run.len() - 1])), ", ")
+}
+
+/// Drops repeated statements, and lets nodes that did the same share one.
+fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
+    let mut said = BTreeSet::new();
+    let distinct = statements.filter(|statement| said.insert(statement.outcome(Form::Brief).meaning()));
+    merge_by(distinct, Statement::merged_with)
+}
+
+/// Merges statements that only their causes keep apart. An explanation has at most one cause, and a small screen omits
+/// that too, so they would read as the same sentence twice.
+pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
+    merge_by(statements, merged_without_cause)
+}
+
+/// Merges the statement about the first step that violates a guarantee with its lookalikes, so that the outcome names all
+/// nodes that did the same.
+///
+/// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a last
+/// step keeps its own statement, because it is then the subject of the explanation.
+pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
+    let Some(position) = descriptions.iter().position(|description| !description.step.violations.is_empty())
+    else {
+        return statements;
+    };
+    let step = descriptions[position].step.number;
+    let is_last = position + 1 == descriptions.len();
+    let is_of_step =
+        |statement: &Statement| statement.occurrences.iter().any(|occurrence| occurrence.step == step);
+
+    let named_cause = statements
+        .iter()
+        .filter(|statement| is_of_step(statement))
+        .find_map(|statement| Some((statement.rule?, statement.cause()?.naming_its_node()?)));
+
+    merge_by(statements, |earlier, later| {
+        let (violator, other) = if is_of_step(earlier) { (earlier, later) } else { (later, earlier) };
+        if !is_of_step(violator) {
+            return None;
+        }
+
+        let cause = named_cause.as_ref().filter(|(rule, _)| violator.rule == Some(rule));
+        if cause.is_none() && is_last {
+            return None;
+        }
+        let mut merged = merged_without_cause(violator, other)?;
+        merged.cause = cause.map_or(Detail::Omitted, |(_, cause)| Detail::Other(cause.clone()));
+        Some(merged)
+    })
+}
+
+/// One statement for two that read the same apart from their nodes and causes.
+fn merged_without_cause(one: &Statement, other: &Statement) -> Option<Statement> {
+    one.outcome(Form::Brief).shared_subject(&other.outcome(Form::Brief))?;
+
+    let mut without_cause = one.clone();
+    without_cause.cause = Detail::Omitted;
+    without_cause.merged_with(other)
+}
+
+/// Merges statements of a rank with others that say the same, without their causes and with this part of their
+/// wording as the outcome.
+pub(super) fn summarize(statements: Vec<Statement>, part: Option<&str>, rank: Rank) -> Vec<Statement> {
+    let gives_way = |statement: &Statement| {
+        statement.rank() == rank
+            && part.map_or_else(|| statement.cause(), |part| statement.part(part)).is_some()
+    };
+    merge_by(statements, |one, other| {
+        let is_worth_trying = gives_way(one) || gives_way(other);
+        is_worth_trying.then(|| one.in_general(part).merged_with(&other.in_general(part)))?
+    })
+}
+
+/// Merges each statement with the first earlier one that allows it.
+fn merge_by(
+    statements: impl IntoIterator<Item = Statement>,
+    merged: impl Fn(&Statement, &Statement) -> Option<Statement>,
+) -> Vec<Statement> {
+    let mut result: Vec<Statement> = Vec::new();
+    for statement in statements {
+        match result.iter_mut().find_map(|earlier| Some((merged(earlier, &statement)?, earlier))) {
+            Some((both, earlier)) => *earlier = both,
+            None => result.push(statement),
+        }
+    }
+    result
+}

@@ -1,0 +1,325 @@
+//! A sentence of an account before it is translated.
+//!
+//! Two sentences that differ only in a node can be merged: "n2 votes for n1" and "n3 votes for n1" become "n2 and n3
+//! vote for n1". This is possible if the catalog entry prints that argument as a list.
+//!
+//! A *wording* is an entry in the message catalog, and its *arguments* are the named values that fill it.
+
+use super::Weight;
+use crate::i18n::{Language, MessageCatalog};
+use crate::model::overview::Tone;
+use crate::model::{Datum, NodeSet, UiText};
+
+/// The arguments that may name several nodes, if a wording prints them as a list.
+const NODE_ARGUMENTS: [&str; 4] = ["node", "from", "to", "names"];
+
+/// The arguments that may be a client's value.
+#[cfg(feature = "screen")]
+const VALUE_ARGUMENTS: [&str; 4] = ["command", "value", "other", "wish"];
+/// The least width to which such a value is cut, with its ellipsis.
+#[cfg(feature = "screen")]
+const MIN_VALUE_COLUMNS: usize = 5;
+
+/// What may be appended to a clause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Addition {
+    Bug,
+    Reply,
+    BriefReply,
+}
+
+impl Addition {
+    /// The catalog key of its wording, which gets the clause as the argument `text`.
+    fn key(self) -> &'static str {
+        match self {
+            Addition::Bug => "account.bug",
+            Addition::Reply => "account.replies.addition",
+            Addition::BriefReply => "account.replies.brief-addition",
+        }
+    }
+}
+
+/// A sentence, or a clause that a full stop makes one.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Sentence {
+    pub text: UiText,
+    pub weight: Weight,
+    /// Whether the wording has no full stop of its own.
+    pub(super) is_clause: bool,
+    pub(super) addition: Option<Addition>,
+    /// Whether it is about several steps, so that the details of the first would mislead.
+    pub(super) is_shared: bool,
+}
+
+/// The argument in which two sentences differ, with the nodes of both.
+#[derive(Clone, Copy)]
+pub(super) struct SharedSubject {
+    pub argument: &'static str,
+    pub nodes: NodeSet,
+}
+
+impl Sentence {
+    /// A sentence whose wording has no full stop.
+    pub fn clause_of(text: UiText, weight: Weight) -> Sentence {
+        Sentence { text, weight, is_clause: true, addition: None, is_shared: false }
+    }
+
+    /// A sentence whose wording has its own full stop.
+    pub(super) fn complete(text: UiText) -> Sentence {
+        Sentence { is_clause: false, ..Sentence::clause_of(text, Weight::Change) }
+    }
+
+    /// The text with its full stop. It is empty if the wording consists of detail that is not shown.
+    pub fn render(&self, catalog: &MessageCatalog) -> String {
+        let text = self.clause(catalog);
+        if self.is_clause { text + catalog.full_stop() } else { text }
+    }
+
+    /// The text for a list or a table.
+    pub fn clause(&self, catalog: &MessageCatalog) -> String {
+        self.with_addition(self.catalog(catalog).format(&self.text), catalog)
+    }
+
+    /// The clause without details. While it is wider than `columns`, it gives up its addition, the members in a change of
+    /// members, the names in a list of nodes, the ends of its values, and then its subject instead of those. At last it
+    /// takes the wording whose key ends in `-narrow`, if there is one.
+    #[cfg(feature = "screen")]
+    pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
+        let catalog = catalog.language.with_detail(false).catalog();
+        let fits = |text: &String| crate::util::text_layout::width(text) <= columns;
+        let whole = self.clause(catalog);
+        if fits(&whole) {
+            return whole;
+        }
+
+        let mut text = self.text.clone();
+        for (_, value) in &mut text.arguments {
+            if matches!(value, Datum::Text(command) if crate::model::labels::describe_configuration(command).is_some())
+            {
+                *value = "account.change".into();
+            }
+        }
+        let named = catalog.format(&text);
+        if fits(&named) {
+            return named;
+        }
+        let count = |clause: &str| with_count_of_nodes(clause, &text.arguments, catalog);
+        let counted = count(&named);
+        if fits(&counted) {
+            return counted;
+        }
+
+        let excess = crate::util::text_layout::width(&counted) - columns;
+        let with_cut_values =
+            with_values_cut(&text, excess, catalog).map(|text| count(&catalog.format(&text)));
+        let predicate = NODE_ARGUMENTS.iter().find_map(|subject| {
+            // An arrow shows a single node, but a plural verb without its subject would look like a fault.
+            let mark = if nodes(&text.arguments, subject).len() > 1 { "… " } else { "" };
+            Some(format!("{mark}{}", catalog.format_after(subject, &text)?))
+        });
+        let without_subject = predicate.iter().flat_map(|clause| [clause.clone(), count(clause)]);
+        with_cut_values.into_iter().chain(without_subject).find(fits).unwrap_or_else(|| {
+            let narrow = format!("{}-narrow", text.key);
+            count(&if catalog.has(&narrow) { catalog.fill(&narrow, &text.arguments) } else { named.clone() })
+        })
+    }
+
+    /// The clause without its subject, if it begins with the acting node.
+    pub fn predicate(&self, catalog: &MessageCatalog) -> Option<String> {
+        let predicate = self.catalog(catalog).format_after("node", &self.text)?;
+        Some(self.with_addition(predicate, catalog))
+    }
+
+    /// The catalog to render with. A sentence about several steps leaves out the details.
+    fn catalog<'a>(&self, catalog: &'a MessageCatalog) -> &'a MessageCatalog {
+        if self.is_shared { catalog.language.with_detail(false).catalog() } else { catalog }
+    }
+
+    fn with_addition(&self, text: String, catalog: &MessageCatalog) -> String {
+        match self.addition {
+            Some(addition) => catalog.fill(addition.key(), &[("text", text.into())]),
+            None => text,
+        }
+    }
+
+    /// Whether another clause can be appended to the wording.
+    pub(super) fn can_take_addition(&self) -> bool {
+        self.is_clause && self.addition.is_none()
+    }
+
+    /// Appends that the node replies to the client.
+    pub(super) fn mention_reply(&mut self) {
+        self.addition = Some(Addition::Reply);
+    }
+
+    /// Appends that the node replies, in a form for narrow columns. That makes the sentence good news.
+    pub(super) fn mention_reply_briefly(&mut self) {
+        self.addition = Some(Addition::BriefReply);
+        self.weight = self.weight.max(Weight::Success);
+    }
+
+    /// Takes back the remark that an injected bug has acted.
+    pub fn omit_bug(&mut self) {
+        self.addition.take_if(|addition| *addition == Addition::Bug);
+    }
+
+    /// The sentence without its remark about a reply or a bug.
+    #[must_use]
+    pub fn without_addition(self) -> Sentence {
+        Sentence { addition: None, ..self }
+    }
+
+    /// The form of a cause that names its node, and so can follow a sentence about several. Few causes have one.
+    pub(super) fn naming_its_node(mut self) -> Option<Sentence> {
+        self.text.key = format!("{}-named", self.text.key).into();
+        reference_catalog().has(&self.text.key).then_some(self)
+    }
+
+    /// Whether the wording prints this command.
+    pub(super) fn names_command(&self, command: &Datum) -> bool {
+        let mut arguments = self.text.arguments.iter();
+        command.is_truthy()
+            && arguments
+                .any(|(name, value)| value == command && reference_catalog().prints(&self.text.key, name))
+    }
+
+    /// The nodes that act in it.
+    #[cfg(feature = "screen")]
+    pub fn subject(&self) -> NodeSet {
+        nodes(&self.text.arguments, "node")
+    }
+
+    /// Whether it is good or bad news.
+    pub fn tone(&self) -> Tone {
+        match self.weight {
+            Weight::Ignored | Weight::Tally | Weight::Change => Tone::Neutral,
+            Weight::Surprise => Tone::Pending,
+            Weight::Success => Tone::Good,
+            Weight::Loss | Weight::Bug => Tone::Bad,
+        }
+    }
+
+    /// What it says, apart from detail and whatever the language of the screen.
+    pub(super) fn meaning(&self) -> String {
+        self.clause(reference_catalog())
+    }
+
+    pub fn says_the_same(&self, other: &Sentence) -> bool {
+        self == other || self.meaning() == other.meaning()
+    }
+
+    /// Whether the wording prints this argument, alone or as a list.
+    pub fn mentions(&self, argument: &str) -> bool {
+        let catalog = reference_catalog();
+        catalog.prints(&self.text.key, argument) || catalog.lists(&self.text.key, argument)
+    }
+
+    /// Whether the wording has a list of nodes, to which others can be added.
+    pub(super) fn can_be_shared(&self) -> bool {
+        ["node", "from"].iter().any(|argument| reference_catalog().lists(&self.text.key, argument))
+    }
+
+    /// One sentence about the nodes of both, if the two differ only in their nodes.
+    pub fn merged_with(&self, other: &Sentence) -> Option<Sentence> {
+        // That addition has no plural.
+        if self.addition == Some(Addition::BriefReply) {
+            return None;
+        }
+        let subject = self.shared_subject(other)?;
+        Some(Sentence { is_shared: true, ..self.about(subject) })
+    }
+
+    /// Finds the one argument in which two sentences name different nodes, if they are otherwise the same.
+    pub(super) fn shared_subject(&self, other: &Sentence) -> Option<SharedSubject> {
+        for argument in NODE_ARGUMENTS {
+            let ours = nodes(&self.text.arguments, argument);
+            let theirs = nodes(&other.text.arguments, argument);
+            if !reference_catalog().lists(&self.text.key, argument) {
+                continue;
+            }
+
+            let subject = SharedSubject { argument, nodes: ours.iter().chain(theirs.iter()).collect() };
+            if self.about(subject).says_the_same(&other.about(subject)) {
+                return Some(subject);
+            }
+        }
+        None
+    }
+
+    /// The same sentence about other nodes.
+    pub(super) fn about(&self, subject: SharedSubject) -> Sentence {
+        let mut sentence = self.clone();
+        set(&mut sentence.text.arguments, subject.argument, subject.nodes.into());
+        sentence
+    }
+}
+
+/// A text whose values are `excess` columns narrower in all; `None` if they are too short for that.
+#[cfg(feature = "screen")]
+fn with_values_cut(text: &UiText, mut excess: usize, catalog: &MessageCatalog) -> Option<UiText> {
+    use crate::util::text_layout::{cut, width};
+
+    let mut text = text.clone();
+    for (name, value) in &mut text.arguments {
+        let Datum::Text(whole) = value else { continue };
+        if excess == 0 || !VALUE_ARGUMENTS.contains(name) || !catalog.prints(&text.key, name) {
+            continue;
+        }
+
+        let whole = crate::util::text::escape_controls(whole).to_string();
+        let saved = excess.min(width(&whole).saturating_sub(MIN_VALUE_COLUMNS));
+        *value = cut(&whole, width(&whole) - saved, "…").into();
+        excess -= saved;
+    }
+    (excess == 0).then_some(text)
+}
+
+/// Replaces the longest list of nodes in a clause with their number.
+#[cfg(feature = "screen")]
+fn with_count_of_nodes(clause: &str, values: &Values, catalog: &MessageCatalog) -> String {
+    let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(values, argument));
+    let Some(list) = lists.max_by_key(|list| list.len()).filter(|list| list.len() > 1) else {
+        return clause.into();
+    };
+
+    // The list may call the subject "itself".
+    let spell = |subject| catalog.fill("trail.named-nodes", &[("names", list.into()), ("node", subject)]);
+    let mut spellings = [Datum::Nothing, value(values, "node").clone()].into_iter().map(spell);
+    let Some(named) = spellings.find(|named| clause.contains(named)) else { return clause.into() };
+
+    let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
+    crate::i18n::join_chinese(clause.replacen(&named, &counted, 1))
+}
+
+/// The catalog that decides which parts a wording has and what they mention. All languages agree on that.
+pub(super) fn reference_catalog() -> &'static MessageCatalog {
+    Language::En.catalog()
+}
+
+/// The named arguments of a wording.
+pub(super) type Values = Vec<(&'static str, Datum)>;
+
+/// The argument with this name, or [`Datum::Nothing`].
+pub(super) fn value<'a>(values: &'a Values, name: &str) -> &'a Datum {
+    values.iter().find(|(key, _)| *key == name).map_or(&Datum::Nothing, |(_, value)| value)
+}
+
+/// The node or the nodes in an argument.
+pub(super) fn nodes(values: &Values, name: &str) -> NodeSet {
+    nodes_in(value(values, name))
+}
+
+/// The node or the nodes in a value.
+pub(super) fn nodes_in(value: &Datum) -> NodeSet {
+    match value {
+        Datum::Node(node) => [*node].into_iter().collect(),
+        Datum::Nodes(nodes) => *nodes,
+        _ => NodeSet::default(),
+    }
+}
+
+/// Adds an argument, or replaces the one with the same name.
+pub(super) fn set(values: &mut Values, name: &'static str, value: Datum) {
+    values.retain(|(key, _)| *key != name);
+    values.push((name, value));
+}

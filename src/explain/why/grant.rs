@@ -1,0 +1,162 @@
+//! Explains what became of a request for a [`GrantKind`], such as a vote or a promise.
+//!
+//! The request was never sent, has not arrived, was refused, or was granted. The answer says which, with the reason.
+//!
+//! A [`GrantKind`] has a name (`word`), the type of its request (`asks`) and of its reply (`grants`), and possibly a
+//! field of the reply that says yes or no (`flag`). Message types are compared by their names in scripts (`line`).
+
+use super::causal_history::{MessageFate, sent};
+use super::inquiry::Inquiry;
+use super::{StateLocation, WhyAnswer};
+use crate::model::why_not::MessagePredicate;
+use crate::model::{AnyEnvelope, Datum, GrantKind, NodeId, UiText};
+
+/// One node asking another for a grant.
+#[derive(Clone, Copy)]
+pub(super) struct Exchange<'a> {
+    pub(super) grant: &'a GrantKind,
+    pub(super) granter: NodeId,
+    pub(super) requester: NodeId,
+}
+
+impl Exchange<'_> {
+    /// Whether a message is a request of this exchange.
+    fn is_request(self, message: &dyn AnyEnvelope) -> bool {
+        // A snapshot is sent in place of entries, and answered in the same way.
+        let request_kind = self.grant.request_kind;
+        let carries_entries = request_kind.outcome_field == "entries";
+        let is_snapshot = carries_entries && message.kind().script_name == "snapshot";
+        let is_right_kind = message.kind().script_name == request_kind.script_name || is_snapshot;
+        is_right_kind && message.from() == self.requester && message.to() == self.granter
+    }
+
+    /// The sentence that states an outcome of this exchange.
+    fn sentence(self, outcome: Outcome) -> UiText {
+        let key = format!("why-not.{}-{}", outcome.key_part(), self.grant.question);
+        UiText::plain(key).with("node", self.granter).with("from", self.requester)
+    }
+
+    /// The sentence for the outcome of a particular request.
+    fn sentence_about(self, outcome: Outcome, request: &dyn AnyEnvelope) -> UiText {
+        self.sentence(outcome).with("message", request.id().to_string())
+    }
+}
+
+/// What became of a request.
+#[derive(Clone, Copy)]
+enum Outcome {
+    NeverSent,
+    NotArrived,
+    Refused,
+    Granted,
+}
+
+impl Outcome {
+    /// The word for it in catalog keys.
+    fn key_part(self) -> &'static str {
+        match self {
+            Outcome::NeverSent => "never",
+            Outcome::NotArrived => "open",
+            Outcome::Refused => "refused",
+            Outcome::Granted => "did",
+        }
+    }
+}
+
+impl Inquiry<'_, '_> {
+    /// What became of the newest request of an exchange, or why none was sent.
+    pub(super) fn explain_newest_request(&mut self, exchange: Exchange<'_>) -> WhyAnswer {
+        let Some((_, newest)) = sent(self.past, |message| exchange.is_request(message)) else {
+            return WhyAnswer::new(exchange.sentence(Outcome::NeverSent))
+                .with(self.explain_silence(exchange.requester));
+        };
+
+        let is_newest = |message: &dyn AnyEnvelope| message.id() == newest.id();
+        match self.explain_missing(&is_newest) {
+            Some(obstacle) => {
+                WhyAnswer::new(exchange.sentence_about(Outcome::NotArrived, &*newest)).with(obstacle)
+            }
+            None => self.explain_requests(exchange.grant, &is_newest).unwrap_or_default(),
+        }
+    }
+
+    /// What became of the matching requests: the response to the last one that arrived, and what holds up a newer one.
+    /// Returns `None` if none was sent.
+    pub(super) fn explain_requests(
+        &mut self,
+        grant: &GrantKind,
+        is_request: &dyn Fn(&dyn AnyEnvelope) -> bool,
+    ) -> Option<WhyAnswer> {
+        let response =
+            self.past.last_delivery(is_request).map(|step_number| self.explain_response(grant, step_number));
+        match (response, self.explain_missing(is_request)) {
+            (Some(response), Some(obstacle)) => Some(response.with(obstacle)),
+            (response, obstacle) => response.or(obstacle),
+        }
+    }
+
+    /// The response to the newest matching request. Returns `None` unless that request has arrived.
+    pub(super) fn explain_newest_response(
+        &mut self,
+        grant: &GrantKind,
+        is_request: &MessagePredicate,
+    ) -> Option<WhyAnswer> {
+        let fate = MessageFate::of_newest(self.past, is_request).filter(MessageFate::arrived)?;
+        Some(self.explain_response(grant, fate.shown()))
+    }
+
+    /// Whether the newest request of an exchange was granted, even if the requester does not know it.
+    pub(super) fn has_granted(&self, exchange: Exchange<'_>) -> bool {
+        let Some((_, newest)) = sent(self.past, |message| exchange.is_request(message)) else { return false };
+
+        // The request may have been sent several times in its term, and any copy may have been granted.
+        let is_current =
+            |message: &dyn AnyEnvelope| exchange.is_request(message) && message.epoch() == newest.epoch();
+        let mut deliveries = self.past.deliveries(&is_current);
+        deliveries.any(|step_number| self.is_granted_in(exchange.grant, step_number))
+    }
+
+    /// The response to the request that arrived in this step.
+    fn explain_response(&mut self, grant: &GrantKind, step_number: u64) -> WhyAnswer {
+        let Some(request) = self.past.timeline.message(step_number) else { return WhyAnswer::default() };
+        if request.sent_in_step() == step_number {
+            // Some traces record deliveries but not sends, so the reply is unknown.
+            return WhyAnswer::default().with_evidence(step_number);
+        }
+        let exchange = Exchange { grant, granter: request.to(), requester: request.from() };
+
+        if self.is_granted_in(grant, step_number) {
+            let forgotten = self.explain_forgetting(exchange.granter, step_number).unwrap_or_default();
+            return self
+                .past
+                .cite(exchange.sentence_about(Outcome::Granted, &**request), step_number)
+                .with(forgotten);
+        }
+        match self.past.explain_step(step_number) {
+            Some(reason) => reason,
+            None => self.past.cite(exchange.sentence_about(Outcome::Refused, &**request), step_number),
+        }
+    }
+
+    /// Why a node sends no request: it is down or paused, or has another role.
+    fn explain_silence(&mut self, node: NodeId) -> WhyAnswer {
+        if let Some(stop) = self.explain_stop(node) {
+            return stop;
+        }
+        let role_field = self.facts.profile.role_field;
+        match role_field {
+            Some(role) => self.explain_place(StateLocation::Field(node, role.whole())),
+            None => WhyAnswer::default(),
+        }
+    }
+
+    /// Whether a step granted the request that it handled.
+    fn is_granted_in(&self, grant: &GrantKind, step_number: u64) -> bool {
+        let Some(summary) = self.past.timeline.summary(step_number) else { return false };
+        let GrantKind { reply_kind, granted_field: outcome_field, .. } = *grant;
+        summary.sent.iter().any(|reply| {
+            let agrees = outcome_field.is_empty() || reply.field(outcome_field) == Some(Datum::Flag(true));
+            reply.kind().script_name == reply_kind.script_name && agrees
+        })
+    }
+}

@@ -1,0 +1,359 @@
+//! Which goals of a mission a run has reached.
+//!
+//! The states on the path to the learner's position are checked in order. Each goal has a [`Stretch`] of that path,
+//! which begins where the previous goal was reached. Going back to before that step ends the stretch, and so reopens
+//! the previous goal. A goal that [keeps](MissionGoal::keeps_earlier) the earlier ones has the whole path as its stretch.
+//!
+//! Such a goal asks for a second *ending*. If the mission allows any order, that ending is watched from the start, and
+//! may be reached *early*.
+//!
+//! A *played* move is one that synod made for the learner. A win earns no credit if one has led to any of its endings.
+
+use crate::expr::ExprMemory;
+use crate::model::Facts;
+use crate::session::Session;
+use crate::sim::history::{HistoryReader, MomentId};
+use crate::teaching::lesson::format::{Lesson, SpannedExpr};
+use crate::teaching::lesson::format::{Miss, Mission, MissionGoal};
+use std::sync::Arc;
+
+/// How far a run has come in a mission.
+#[derive(Clone, Debug)]
+pub(crate) struct MissionProgress {
+    mission: Arc<Mission>,
+    /// The state in which the mission begins.
+    pub start: MomentId,
+    start_facts: Arc<Facts>,
+    /// The state that was followed last.
+    followed: MomentId,
+    /// The step of the first state on the path that has not been checked.
+    next_step: u64,
+    /// The stretches of the goals that going back can reopen, and then that of the current one.
+    stretches: Vec<Stretch>,
+    /// The number of goals that have been reached in order.
+    pub reached: usize,
+    /// The stretch of the second ending, while that may come early.
+    early_stretch: Option<Stretch>,
+    /// Whether the second ending was reached early, on any path.
+    pub has_early_ending: bool,
+    /// Whether the run has missed the first ending, but can still reach the second one early.
+    is_diverted: bool,
+    /// The step at which the path has reached one ending, while the other one is left.
+    ending_step: Option<u64>,
+    /// The first step of each played move, on any path.
+    pub played_moves: Vec<MomentId>,
+    /// Whether a played move has led to an ending.
+    pub has_played_ending: bool,
+    /// The endings that were reached without a played move, each as the index of its last goal.
+    pub own_endings: Vec<usize>,
+}
+
+/// What the conditions of one goal remember of the run.
+#[derive(Clone, Debug)]
+struct Stretch {
+    goal: usize,
+    first_step: u64,
+    reach: ExprMemory,
+    misses: Vec<ExprMemory>,
+}
+
+impl Stretch {
+    fn begin(index: usize, reach: &SpannedExpr, goal: &MissionGoal, before: &Arc<Facts>) -> Stretch {
+        let mut stretch = Stretch {
+            goal: index,
+            first_step: before.step,
+            reach: ExprMemory::begin(&reach.compiled, before),
+            misses: goal.misses.iter().map(|miss| ExprMemory::begin(&miss.when.compiled, before)).collect(),
+        };
+        stretch.observe(reach, goal, before);
+        stretch
+    }
+
+    fn miss<'a>(&self, mission: &'a Mission, facts: &Facts) -> Option<&'a Miss> {
+        let mut misses = mission.goals[self.goal].misses.iter().zip(&self.misses);
+        misses.find(|(miss, past)| past.holds(&miss.when.compiled, facts)).map(|(miss, _)| miss)
+    }
+
+    fn observe(&mut self, reach: &SpannedExpr, goal: &MissionGoal, facts: &Facts) {
+        self.reach.observe(&reach.compiled, facts);
+        for (past, miss) in self.misses.iter_mut().zip(&goal.misses) {
+            past.observe(&miss.when.compiled, facts);
+        }
+    }
+
+    fn go_back(&mut self, step: u64) {
+        self.reach.go_back(step);
+        for past in &mut self.misses {
+            past.go_back(step);
+        }
+    }
+}
+
+impl MissionProgress {
+    /// Begins the task with this index at the current state of a run. `None` if it is no mission.
+    pub fn begin(lesson: &Lesson, task: usize, run: &Session) -> Option<MissionProgress> {
+        let mission = lesson.tasks.get(task)?.mission.clone()?;
+        let start = run.history().cursor();
+        let start_facts = Arc::new(run.facts());
+        let conditions = &lesson.tasks[task].expect;
+        let early_goal = conditions.len().checked_sub(1).filter(|_| mission.has_any_order);
+        let early_stretch = early_goal
+            .map(|goal| Stretch::begin(goal, &conditions[goal], &mission.goals[goal], &start_facts));
+
+        let mut progress = MissionProgress {
+            mission,
+            start,
+            followed: start,
+            next_step: start_facts.step + 1,
+            start_facts: start_facts.clone(),
+            stretches: Vec::new(),
+            reached: 0,
+            early_stretch,
+            has_early_ending: false,
+            is_diverted: false,
+            ending_step: None,
+            played_moves: Vec::new(),
+            has_played_ending: false,
+            own_endings: Vec::new(),
+        };
+        progress.open_goal(0, &start_facts, conditions);
+        Some(progress)
+    }
+
+    /// Checks a restored run, and the goals that were saved with it. Those that it need not show are taken on trust.
+    pub fn resume(&mut self, run: &Session, reached: usize, early: bool, conditions: &[SpannedExpr]) {
+        let start_facts = self.start_facts.clone();
+        self.has_early_ending = early && self.mission.has_any_order;
+        if self.has_early_ending {
+            self.follow(run, conditions);
+        } else if self.mission.is_chained {
+            let kept = self.mission.goals.iter().take(reached + 1).rposition(|goal| goal.keeps_earlier);
+            self.stretches.clear();
+            self.open_goal(kept.unwrap_or(0), &start_facts, conditions);
+            self.follow(run, conditions);
+            if kept == Some(reached) && self.followed != self.start {
+                self.ending_step = Some(run.history().depth(self.followed));
+            }
+        } else {
+            self.open_goal(reached, &start_facts, conditions);
+            self.followed = run.history().cursor();
+            self.next_step = run.history().depth(self.followed) + 1;
+        }
+    }
+
+    /// Whether the goal with this index is reached.
+    pub fn is_reached(&self, goal: usize) -> bool {
+        goal < self.reached || (self.has_early_ending && goal + 1 == self.mission.goals.len())
+    }
+
+    /// The number of goals that are reached, in order or early.
+    pub fn reached_count(&self) -> usize {
+        (0..self.mission.goals.len()).filter(|goal| self.is_reached(*goal)).count()
+    }
+
+    /// The number of goals that stay reached when the run goes back. It grows with each ending.
+    pub fn kept_goals(&self) -> usize {
+        let Some(opened) = self.mission.goals.get(..=self.reached) else { return self.reached };
+        let in_order = opened.iter().rposition(|goal| goal.keeps_earlier);
+        in_order.unwrap_or(0) + usize::from(self.has_early_ending)
+    }
+
+    /// The index of the last goal that one run reaches together with this one.
+    pub fn ending_of(&self, goal: usize) -> usize {
+        let later = self.mission.goals.iter().skip(goal + 1);
+        goal + later.take_while(|goal| !goal.keeps_earlier).count()
+    }
+
+    /// The endings that are reached, each as the index of its last goal.
+    pub fn endings(&self) -> Vec<usize> {
+        let goals = 0..self.mission.goals.len();
+        goals.filter(|goal| self.ending_of(*goal) == *goal && self.is_reached(*goal)).collect()
+    }
+
+    /// Whether a played move lies on the path of a run.
+    pub fn has_played_move(&self, run: &Session) -> bool {
+        let history = run.history();
+        self.played_moves.iter().any(|moment| history.is_ancestor(*moment, history.cursor()))
+    }
+
+    /// The index of the goal that the learner is working on.
+    pub fn current_goal(&self) -> usize {
+        self.early_stretch.as_ref().filter(|_| self.is_diverted).map_or(self.reached, |stretch| stretch.goal)
+    }
+
+    /// Whether the path has reached one ending. That it misses the other one is then no mistake.
+    pub fn is_past_ending(&self) -> bool {
+        self.ending_step.is_some()
+    }
+
+    /// The state after the move that reached the last goal.
+    pub fn solved_at(&self) -> Option<MomentId> {
+        self.is_solved().then_some(self.followed)
+    }
+
+    /// A solved mission stays solved, so that the learner can look back over the run.
+    pub fn is_solved(&self) -> bool {
+        self.reached == self.mission.goals.len()
+    }
+
+    /// Whether the run has gone back to before the mission.
+    pub fn is_before_start(&self, run: &Session) -> bool {
+        let history = run.history();
+        history.depth(history.cursor()) < history.depth(self.start)
+    }
+
+    /// Prepares for a new run from the start.
+    pub fn rewind(&mut self) {
+        self.go_back(self.start_facts.step);
+        self.followed = self.start;
+        self.is_diverted = false;
+        self.played_moves.clear();
+    }
+
+    /// Forgets the states after a step, and reopens the goals that were reached in them.
+    pub fn go_back(&mut self, step: u64) {
+        while self.stretches.pop_if(|stretch| stretch.first_step > step).is_some() {
+            self.reached -= 1;
+        }
+        for stretch in self.stretches.last_mut().into_iter().chain(&mut self.early_stretch) {
+            stretch.go_back(step);
+        }
+        self.ending_step.take_if(|ending| *ending > step);
+        self.next_step = step + 1;
+    }
+
+    /// Follows a run to its current state, wherever in its history that is.
+    pub fn follow(&mut self, run: &Session, conditions: &[SpannedExpr]) {
+        let history = run.history();
+        let cursor = history.cursor();
+        if cursor == self.followed || self.is_solved() || !history.is_ancestor(self.start, cursor) {
+            return;
+        }
+
+        let earlier_endings = self.endings();
+        let (fork, _) = history.path_between(self.followed, cursor);
+        self.go_back(history.depth(fork));
+
+        let mut reader = None;
+        self.check_up_to(history.depth(cursor), conditions, |step| {
+            let moment = history.moment_at(history.branch_of(cursor), step).unwrap_or(cursor);
+            if moment == cursor {
+                return run.facts();
+            }
+            let reader = reader.get_or_insert_with(|| HistoryReader::new(history, fork));
+            reader.move_to(history, moment);
+            reader.cluster().facts()
+        });
+        self.followed = cursor;
+
+        for ending in self.endings().into_iter().filter(|ending| !earlier_endings.contains(ending)) {
+            if self.has_played_move(run) {
+                self.has_played_ending = true;
+            } else {
+                self.own_endings.push(ending);
+            }
+        }
+    }
+
+    /// Checks the new states of a path, and its last one in any case. `facts_at` returns the state after a step.
+    pub fn check_up_to(
+        &mut self,
+        last_step: u64,
+        conditions: &[SpannedExpr],
+        mut facts_at: impl FnMut(u64) -> Facts,
+    ) {
+        self.next_step = self.next_step.min(last_step);
+        while self.next_step <= last_step && !self.stretches.is_empty() {
+            self.check_state(&facts_at(self.next_step), conditions);
+        }
+    }
+
+    /// Checks the state that follows the last one, and returns whether it reaches an ending. The check stops there,
+    /// because the next goal may need the earlier states again.
+    pub fn reaches_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) -> bool {
+        let kept_before = self.kept_goals();
+        while self.next_step <= facts.step && !self.stretches.is_empty() && self.kept_goals() == kept_before {
+            self.check_state(facts, conditions);
+        }
+        self.kept_goals() > kept_before
+    }
+
+    /// Checks the state after `next_step` against the current goal.
+    fn check_state(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+        let Some(stretch) = self.stretches.last_mut() else { return };
+        let reach = &conditions[stretch.goal];
+        stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
+
+        if stretch.reach.holds(&reach.compiled, facts) {
+            // The same state may reach the next goal too.
+            self.open_goal(self.reached + 1, &Arc::new(facts.clone()), conditions);
+        } else {
+            self.check_early_ending(facts, conditions);
+            self.next_step += 1;
+        }
+    }
+
+    fn check_early_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+        let Some(stretch) = &mut self.early_stretch else { return };
+        let reach = &conditions[stretch.goal];
+        stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
+
+        if stretch.reach.holds(&reach.compiled, facts) {
+            self.has_early_ending = true;
+            self.ending_step.get_or_insert(facts.step);
+        }
+        self.is_diverted = self.miss_in_order(facts).is_some() && self.can_end_early(facts);
+    }
+
+    fn can_end_early(&self, facts: &Facts) -> bool {
+        let stretch = self.early_stretch.as_ref().filter(|_| !self.has_early_ending);
+        stretch.is_some_and(|stretch| stretch.miss(&self.mission, facts).is_none())
+    }
+
+    /// Makes the goal with this index the current one, in the state that has reached the one before it.
+    fn open_goal(&mut self, index: usize, facts: &Arc<Facts>, conditions: &[SpannedExpr]) {
+        self.reached = index;
+        if self.early_stretch.take_if(|stretch| stretch.goal == index).is_some() && self.has_early_ending {
+            self.reached += 1;
+        }
+        let Some(goal) = self.mission.goals.get(self.reached) else { return self.stretches.clear() };
+
+        let before = if goal.keeps_earlier { &self.start_facts } else { facts };
+        if goal.keeps_earlier {
+            self.stretches.clear();
+        }
+        if self.mission.is_chained {
+            self.next_step = before.step;
+            if facts.step > before.step {
+                self.ending_step = Some(facts.step);
+            }
+        }
+
+        self.stretches.push(Stretch::begin(index, &conditions[index], goal, before));
+    }
+
+    /// Why the learner should go back from a state on the checked path, if they should.
+    pub fn miss(&self, facts: &Facts) -> Option<&Miss> {
+        self.miss_in_order(facts).filter(|_| !self.can_end_early(facts))
+    }
+
+    fn miss_in_order(&self, facts: &Facts) -> Option<&Miss> {
+        self.stretches.iter().rfind(|stretch| stretch.first_step <= facts.step)?.miss(&self.mission, facts)
+    }
+
+    /// The last state on the path of a followed run in which no goal was missed, or else the start.
+    pub fn last_chance(&self, run: &Session) -> MomentId {
+        let history = run.history();
+        let (_, path) = history.path_between(self.start, history.cursor());
+
+        let mut reader = HistoryReader::new(history, self.start);
+        let mut last_chance = self.start;
+        for moment in path {
+            reader.move_to(history, moment);
+            if self.miss(&reader.cluster().facts()).is_none() {
+                last_chance = moment;
+            }
+        }
+        last_chance
+    }
+}

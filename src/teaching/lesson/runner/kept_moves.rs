@@ -1,0 +1,46 @@
+//! Takes the learner's moves out of an exercise, and plays them again when its lesson is reopened.
+
+use super::Runner;
+use crate::model::Event;
+use crate::teaching::lesson::format::TaskKind;
+use std::ops::Range;
+
+/// The learner's moves in an exercise.
+#[derive(Debug)]
+pub(crate) struct KeptMoves {
+    events: Vec<Event>,
+    /// Those that one key has made together, by their indexes.
+    phases: Vec<Range<u64>>,
+}
+
+impl Runner {
+    /// The moves in the current task, if it is an exercise.
+    pub(crate) fn kept_moves(&self) -> Option<KeptMoves> {
+        let turn = self.learner_run().filter(|_| !self.lesson.is_mission(self.task_index))?;
+        let history = turn.run.history();
+
+        // The learner's run begins with the events of the lesson.
+        let mut events: Vec<Event> =
+            history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
+        let first_move = events.len().saturating_sub(turn.attempt.events() as usize);
+        Some(KeptMoves { events: events.split_off(first_move), phases: self.progress().phases.clone() })
+    }
+
+    /// Makes these moves in the exercise with this index. If its file has changed so that they fail, it starts over.
+    pub(crate) fn resume_exercise(&mut self, index: usize, moves: &KeptMoves) {
+        let task = &self.lesson.tasks[index];
+        if task.kind != TaskKind::Act || self.lesson.is_mission(index) {
+            return;
+        }
+
+        let mut turn = self.new_turn(index);
+        for event in &moves.events {
+            if turn.run.apply(event, &mut |_| {}).is_err() {
+                return;
+            }
+        }
+        turn.attempt.check_new_states(&turn.run, task);
+        self.progress[index].turn = Some(turn);
+        self.progress[index].phases = moves.phases.clone();
+    }
+}

@@ -1,0 +1,175 @@
+//! The hints of a mission. Each written hint of a goal is shown once. After those, and while the goal is missed, a hint
+//! names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a move was offered for a goal, its
+//! written hints may be outdated, and are held back until the learner rewinds.
+//!
+//! The way is kept while the learner follows it. Each move shortens it, so the hints cannot lead in a circle.
+//! The learner's run may be lent to the lab, so the methods take it as an argument.
+
+use super::Runner;
+use crate::model::{Event, Facts, NodeFacts, UiText};
+use crate::session::Session;
+use crate::teaching::lesson::format::MissionGoal;
+use crate::teaching::lesson::markup::Block;
+pub(crate) use crate::teaching::lesson::mission::solver::Suggestion;
+use crate::teaching::lesson::mission::solver::{self, WinningScript};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Debug, Default)]
+pub(super) struct MissionHints {
+    /// How many written hints were shown, by the index of their goal.
+    shown: BTreeMap<usize, usize>,
+    /// The indexes of the goals for which a move was offered.
+    offered: BTreeSet<usize>,
+    way: Option<WinningScript>,
+    /// Whether the last search found no way, not even from the start. The written hints are then all that there is.
+    has_search_failed: bool,
+}
+
+impl MissionHints {
+    /// Drops the way, which a new run could not follow, and lets the written hints be shown again.
+    pub fn forget_offers(&mut self) {
+        self.way = None;
+        self.offered.clear();
+    }
+}
+
+impl Runner {
+    fn hints_of(&self, goal: &MissionGoal) -> Vec<Vec<Block>> {
+        let hints = goal.hints.get(self.language).into_iter().flatten();
+        hints.map(|hint| self.fill_prose(hint, self.initial_facts())).collect()
+    }
+
+    /// The hints of all goals. `None` outside a mission.
+    pub(super) fn mission_hints(&self) -> Option<Vec<Vec<Block>>> {
+        Some(self.mission()?.goals.iter().flat_map(|goal| self.hints_of(goal)).collect())
+    }
+
+    fn shown_goal_hints(&self) -> usize {
+        self.progress().mission_hints.shown.get(&self.goal_index()).copied().unwrap_or(0)
+    }
+
+    /// The written hints of the current goal, unless they would mislead in this state of the run.
+    fn fitting_goal_hints(&self, run: &Session) -> Vec<Vec<Block>> {
+        let needs_way =
+            self.why_missed(&run.facts()).is_some() && !self.progress().mission_hints.has_search_failed;
+        let had_offer = self.progress().mission_hints.offered.contains(&self.goal_index());
+        match self.current_goal() {
+            Some(goal) if !needs_way && !had_offer && !self.follows_way(run) => self.hints_of(goal),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether the next hint is a written one.
+    pub(crate) fn has_goal_hint(&self, run: &Session) -> bool {
+        self.shown_goal_hints() < self.fitting_goal_hints(run).len()
+    }
+
+    /// Moves on to the next written hint for the current goal.
+    pub(crate) fn ask_for_goal_hint(&mut self) {
+        let goal = self.goal_index();
+        *self.progress_mut().mission_hints.shown.entry(goal).or_default() += 1;
+        self.count_hint();
+    }
+
+    /// The written hint that was asked for last.
+    pub(crate) fn goal_hint(&self, run: &Session) -> Option<Vec<Block>> {
+        self.fitting_goal_hints(run).into_iter().nth(self.shown_goal_hints().checked_sub(1)?)
+    }
+
+    /// Lets the written hints of the current goal be shown again.
+    pub(crate) fn repeat_goal_hints(&mut self) {
+        let goal = self.goal_index();
+        self.progress_mut().mission_hints.shown.remove(&goal);
+    }
+
+    fn next_move_of_way(&self, run: &Session) -> Option<Suggestion> {
+        self.progress().mission_hints.way.as_ref()?.next_move(run.history(), self.mission_progress()?)
+    }
+
+    /// Whether the run is on the kept way, so that a hint needs no search.
+    pub(crate) fn follows_way(&self, run: &Session) -> bool {
+        self.next_move_of_way(run).is_some()
+    }
+
+    /// The search for a way, whose result is for [`Runner::keep_way`]. `None` outside a mission.
+    pub(crate) fn search_for_way(
+        &self,
+        run: &Session,
+    ) -> Option<impl Future<Output = Option<WinningScript>> + use<>> {
+        let progress = self.mission_progress()?;
+        let new_run = self.playthrough.run.copy_until(self.played().begin.moment);
+        Some(solver::find(self.lesson.clone(), self.task_index, new_run, run, progress))
+    }
+
+    pub(crate) fn keep_way(&mut self, way: Option<WinningScript>) {
+        let hints = &mut self.progress_mut().mission_hints;
+        if way.is_none() {
+            hints.forget_offers();
+        }
+        hints.has_search_failed = way.is_none();
+        hints.way = way;
+    }
+
+    /// Continues the way with these arrivals in place of its own, if it still wins then. Returns whether it does.
+    pub(crate) fn reorder_arrivals(&mut self, run: &Session, arrivals: &[Event], are_all: bool) -> bool {
+        let (Some(way), Some(progress)) = (&self.progress().mission_hints.way, self.mission_progress())
+        else {
+            return false;
+        };
+        let Some(way) = way.with_arrivals(arrivals, are_all, run, progress, &self.task().expect) else {
+            return false;
+        };
+        self.keep_way(Some(way));
+        true
+    }
+
+    /// A variant of the kept way whose next request has this value, if a log already holds its own. A second entry with
+    /// the same value would look like the first. `None` if there is no need, or if the variant does not win.
+    pub(crate) fn way_with_new_value(&self, run: &Session, new_value: &str) -> Option<WinningScript> {
+        let Suggestion::Move(Event::Request(node, value)) = self.next_move_of_way(run)? else { return None };
+        if !is_in_any_log(&value, &run.facts()) {
+            return None;
+        }
+
+        let way = self.progress().mission_hints.way.as_ref()?;
+        let request = Event::Request(node, new_value.into());
+        way.with_move(request, run, self.mission_progress()?, &self.task().expect)
+    }
+
+    /// What to do next, on a way that the run follows or that has just been found for it.
+    pub(crate) fn suggestion(&self, run: &Session) -> Option<Suggestion> {
+        let way = self.progress().mission_hints.way.as_ref()?;
+        Some(self.next_move_of_way(run).unwrap_or(Suggestion::GoBack(way.from)))
+    }
+
+    /// The text of an offer, with a preface if it does not serve the goal on the screen.
+    pub(crate) fn offer_text(&self, offer: &UiText) -> String {
+        let catalog = self.language.catalog();
+        let text = catalog.format(offer);
+        match (&self.progress().mission_hints.way, self.mission_progress()) {
+            (Some(way), Some(progress)) if way.is_for_other_ending(progress) => {
+                catalog.fill("mission.for-other-ending", &[("text", text.into())])
+            }
+            _ => text,
+        }
+    }
+
+    /// Counts an offer as a hint. That of a move holds back the written hints of its goal.
+    pub(crate) fn count_offer(&mut self, suggestion: &Suggestion) {
+        if !matches!(suggestion, Suggestion::GoBack(_)) {
+            let goal = self.goal_index();
+            self.progress_mut().mission_hints.offered.insert(goal);
+        }
+        self.count_hint();
+    }
+
+    fn count_hint(&mut self) {
+        let task_id = self.task().id.get_ref().clone();
+        *self.record.hints.entry(task_id).or_default() += 1;
+    }
+}
+
+fn is_in_any_log(value: &str, facts: &Facts) -> bool {
+    let mut entries = facts.nodes.iter().filter_map(NodeFacts::log).flat_map(|log| log.entries());
+    entries.any(|(_, entry)| entry.command.as_deref() == Some(value))
+}

@@ -1,0 +1,170 @@
+//! Generates questions about a given rule and trap.
+//!
+//! A *trap* is a situation that invites a common mistake. A *case* is a question to one node in such a situation. It is
+//! found by playing [random runs](super::random_runs) until a few of their states suit, and taking the one that is
+//! easiest to read. A [`Pool`] draws such cases about several rules in turn, as for an exam sheet.
+
+use super::case::PracticeCase;
+use super::question::Question;
+use super::questions::cluster;
+use super::questions::{ClusterKind, PracticeRule, SETTINGS, setting, traps};
+use super::random_runs::{self, Candidate};
+use super::rng::Rng;
+use crate::model::Diagnostic;
+use crate::util::tasks::{block_on, yield_now};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// The maximum number of runs played to find a case.
+const MAX_RUNS: usize = 400;
+/// The best of this many suitable cases is taken.
+const ENOUGH_CANDIDATES: usize = 4;
+/// After this many runs, any case is accepted.
+const FALLBACK_AFTER_RUNS: usize = 30;
+/// How many questions are drawn to avoid a repetition. A long sequence about one rule must repeat itself.
+const MAX_REPEATS: usize = 8;
+
+/// The cost of a candidate that is exactly what was asked for.
+pub(super) const IDEAL_COST: usize = 0;
+
+/// An endless sequence of cases about some rules in turn. The same seed gives the same cases.
+#[derive(Clone, Debug)]
+pub struct Pool {
+    rules: Vec<PracticeRule>,
+    rng: Rng,
+    /// The traps of the cases drawn so far.
+    drawn: Vec<&'static str>,
+    /// The signatures of the questions so far.
+    seen: BTreeSet<String>,
+}
+
+impl Pool {
+    /// Creates a pool of cases about these rules.
+    pub fn new(seed: u64, rules: Vec<PracticeRule>) -> Pool {
+        Pool { rules, rng: Rng::new(seed), drawn: Vec::new(), seen: BTreeSet::new() }
+    }
+
+    /// Draws a case about the next rule, preferring the trap that has been drawn least often.
+    pub fn draw(&mut self) -> Result<PracticeCase, Diagnostic> {
+        block_on(self.draw_async())
+    }
+
+    /// The async version, which yields regularly for hosts without threads.
+    pub(super) async fn draw_async(&mut self) -> Result<PracticeCase, Diagnostic> {
+        let rule = self.next_rule()?;
+        for trap in self.rarest_traps_first(rule) {
+            if let Ok(case) = find_case(&mut self.rng, rule, trap).await {
+                self.drawn.push(trap);
+                return Ok(case);
+            }
+        }
+        Err(Diagnostic::from_key("practice.trouble.none"))
+    }
+
+    /// Like [`Pool::draw`], but also for rules about whole clusters, and it avoids repeating a question.
+    pub fn question(&mut self) -> Result<Question, Diagnostic> {
+        let rule = self.next_rule()?;
+        let traps = self.rarest_traps_first(rule);
+
+        // If every attempt repeats an earlier question, the last one is used.
+        let mut latest = None;
+        for trap in traps.iter().cycle().take(MAX_REPEATS) {
+            let Ok(question) = block_on(find_question(&mut self.rng, rule, trap)) else { continue };
+            let is_new = self.seen.insert(question.signature());
+            latest = Some(question);
+            if is_new {
+                break;
+            }
+        }
+
+        let question = latest.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?;
+        self.drawn.push(question.trap());
+        Ok(question)
+    }
+
+    fn next_rule(&self) -> Result<&'static str, Diagnostic> {
+        if self.rules.is_empty() {
+            return Err(Diagnostic::from_key("practice.trouble.nothing"));
+        }
+        Ok(self.rules[self.drawn.len() % self.rules.len()].name)
+    }
+
+    /// The traps of a rule, from the least often drawn to the most often drawn. Ties are broken at random.
+    fn rarest_traps_first(&mut self, rule: &str) -> Vec<&'static str> {
+        let mut traps: Vec<&'static str> = traps(rule).collect();
+        traps.sort_by_cached_key(|trap| {
+            let times_drawn = self.drawn.iter().filter(|drawn| *drawn == trap).count();
+            (times_drawn, self.rng.next_u64())
+        });
+        traps
+    }
+}
+
+/// A question of either kind with this trap.
+pub(super) async fn find_question(rng: &mut Rng, rule: &str, trap: &str) -> Result<Question, Diagnostic> {
+    let is_about_one_node = setting(rule).is_some();
+    if is_about_one_node {
+        Ok(Question::Node(Arc::new(find_case(rng, rule, trap).await?)))
+    } else {
+        Ok(Question::Cluster(Arc::new(cluster::find(rng, rule, trap).await?)))
+    }
+}
+
+/// A case with this trap.
+pub(super) async fn find_case(rng: &mut Rng, rule: &str, trap: &str) -> Result<PracticeCase, Diagnostic> {
+    let setting = setting(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+    find_cheapest(setting, rng, |candidate| if candidate.trap.name == trap { Some(IDEAL_COST) } else { None })
+        .await
+}
+
+/// The best candidate of a search so far.
+struct Cheapest {
+    candidate: Candidate,
+    cost: usize,
+}
+
+impl Cheapest {
+    /// Whether another candidate costs less, or costs the same and is easier to read.
+    fn is_beaten_by(&self, other: &Candidate, other_cost: usize) -> bool {
+        (other_cost, other.complexity) < (self.cost, self.candidate.complexity)
+    }
+}
+
+/// A case that is found at once, for a game whose first real case is yet to be drawn.
+pub(super) fn placeholder() -> Result<Arc<PracticeCase>, Diagnostic> {
+    block_on(find_cheapest(SETTINGS[0], &mut Rng::new(0), |_| Some(IDEAL_COST))).map(Arc::new)
+}
+
+/// Plays random runs, and returns the case with the lowest cost, and among those the simplest. `cost_of` returns `None`
+/// for an unusable candidate. The search ends after a few ideal cases, or else after a number of runs.
+pub(super) async fn find_cheapest(
+    setting: &'static ClusterKind,
+    rng: &mut Rng,
+    cost_of: impl Fn(&Candidate) -> Option<usize>,
+) -> Result<PracticeCase, Diagnostic> {
+    let mut best: Option<Cheapest> = None;
+    let mut ideal_candidates = 0;
+
+    for run in 1..=MAX_RUNS {
+        random_runs::play(setting, rng.next_u64(), &mut |candidate| {
+            if !candidate.matches_protocol {
+                return;
+            }
+            let Some(cost) = cost_of(&candidate) else { return };
+            if cost == IDEAL_COST {
+                ideal_candidates += 1;
+            }
+            if best.as_ref().is_none_or(|best| best.is_beaten_by(&candidate, cost)) {
+                best = Some(Cheapest { candidate, cost });
+            }
+        })?;
+
+        if ideal_candidates >= ENOUGH_CANDIDATES || (best.is_some() && run >= FALLBACK_AFTER_RUNS) {
+            break;
+        }
+        yield_now().await;
+    }
+
+    let best = best.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?;
+    PracticeCase::new(best.candidate)
+}

@@ -1,0 +1,204 @@
+//! Raft: questions about reads and membership changes. The tables come first, and then the conditions that they use.
+//!
+//! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
+//! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
+//!
+//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
+//!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
+//!   `if_wrong_when` replaces that effect in some states.
+//! - A *trap* is a situation that invites a common mistake. `Trap::new("reads", "still-leads",
+//!   is_established_leader)` gives the rule that it practices, its name, and the condition under which it is set.
+//! - An *extra fact* is a sentence that adds what the node's state does not show. The first that applies is used.
+//! - The *objective* is the progress that a wrong answer may delay.
+
+use super::AnswerEffect::{Nothing, WithBugs};
+use super::raft::{self, HARM, MEMBERS_PREFIX};
+use super::{
+    ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
+    always, is_last_request_answered,
+};
+use crate::model::{Datum, Entry, Event, NodeFacts, NodeId, NodeSet, ReadMode};
+use crate::protocol::raft::{fields, rules};
+use crate::sim::Simulation;
+use crate::teaching::practice::rng::{Rng, leader};
+use crate::teaching::practice::view::NodeView;
+use crate::util::text::join;
+
+/// Three nodes whose clients read with ReadIndex.
+pub(super) static READS: ClusterKind = ClusterKind {
+    protocol: "raft",
+    rules: &["reads"],
+    nodes: &[3],
+    options: &[NO_OPTION],
+    initial_disks: |_, _| Vec::new(),
+    random_request: random_read_or_deposit,
+    questions: &[&READ],
+    text_arguments: raft::text_arguments,
+    fill_givens: raft::fill_givens,
+    hidden_rules: &[],
+    harm: HARM,
+    immediate_harm: Some("clients|length > 0 and (clients|last).stale"),
+};
+
+/// Five nodes, three of which are members at first.
+pub(super) static MEMBERS: ClusterKind = ClusterKind {
+    protocol: "raft",
+    rules: &["members"],
+    nodes: &[5],
+    options: &["members=3"],
+    initial_disks: |_, _| Vec::new(),
+    random_request: random_change_or_deposit,
+    questions: &[&CHANGE_MEMBERS],
+    text_arguments: raft::text_arguments,
+    fill_givens: raft::fill_givens,
+    hidden_rules: &[],
+    harm: HARM,
+    immediate_harm: None,
+};
+
+/// What a node does with a client's read (§8).
+static READ: PracticeQuestion = PracticeQuestion {
+    name: "read",
+    about: "read",
+    when: always,
+    extra_facts: &[ExtraFact::new("heard-read", always)],
+    objective: ACKNOWLEDGED,
+    answers: &[
+        // "I record my commitIndex now, then confirm my leadership with a majority."
+        PossibleAnswer::right_if("ask", is_established_leader)
+            .by_rules(&[&rules::READ_ASKS])
+            .if_wrong(UNSIMULATED),
+        // "I first wait until an entry from my term is committed."
+        PossibleAnswer::right_if("wait", is_new_leader).by_rules(&[&rules::READ_WAITS]).if_wrong(UNSIMULATED),
+        // "I reject the read. I am not the leader."
+        PossibleAnswer::right_if("name", |view| !view.has_role("leader"))
+            .by_rules(&[&rules::NOT_LEADER, &rules::NO_LEADER])
+            .if_wrong(Nothing),
+        // "I reply at once with the balance from my local state."
+        PossibleAnswer::never_right("answer").if_wrong(WithBugs(&[&rules::LEADER_LOCAL_READ])),
+    ],
+    traps: &[
+        Trap::new("reads", "still-leads", is_established_leader),
+        Trap::new("reads", "new-leader", is_new_leader),
+        Trap::new("reads", "asks-a-follower", |view| !view.has_role("leader")),
+    ],
+};
+
+/// Whether a leader starts a membership change.
+static CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
+    name: "members",
+    about: "request",
+    // An older uncommitted change also delays the new one, and no injected bug exists for that rule.
+    when: |view| view.has_role("leader") && asks_for_change(view) && !has_uncommitted_change(view),
+    extra_facts: &[ExtraFact::new("heard-members", always)],
+    objective: ACKNOWLEDGED,
+    answers: &[
+        // "I append the new configuration and use it immediately."
+        PossibleAnswer::right_if("write", |view| has_own_commit(view) && changed_members(view) <= 1)
+            .by_rules(&[&rules::CHANGE_MEMBERS])
+            .if_wrong(WithBugs(&[&rules::DIRECT_RECONFIG, &rules::RECONFIG_NO_BARRIER])),
+        // "I reject it. Only one node may change at a time."
+        PossibleAnswer::right_if("one", |view| changed_members(view) > 1)
+            .by_rules(&[&rules::ONE_AT_A_TIME])
+            .if_wrong(Nothing),
+        // "I wait until an entry from my term is committed."
+        PossibleAnswer::right_if("wait", |view| !has_own_commit(view))
+            .by_rules(&[&rules::CHANGE_WAITS])
+            .if_wrong(Nothing),
+        // A change needs a majority in any case, so no node has to be asked before.
+        // "I first ask every node in the new configuration."
+        PossibleAnswer::never_right("ask").if_wrong(Nothing),
+    ],
+    traps: &[
+        Trap::new("members", "one-server", |view| has_own_commit(view) && changed_members(view) == 1),
+        Trap::new("members", "two-servers", |view| has_own_commit(view) && changed_members(view) > 1),
+        Trap::new("members", "new-leader-changes", |view| !has_own_commit(view)),
+    ],
+};
+
+/// The client of the last request has its answer.
+const ACKNOWLEDGED: Objective =
+    Objective { reached: |sim, _, _| is_last_request_answered(sim), text_key: "practice.slower.told" };
+
+/// Half of the requests are reads at a leader, a quarter are reads at any node, and the rest are deposits.
+fn random_read_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
+    let up: Vec<NodeId> = sim.config().node_ids().filter(|node| sim.node(*node).up).collect();
+    let any_node = rng.pick(&up).copied();
+
+    let node = match rng.below(4) {
+        0 | 1 => leader(rng, sim)?,
+        2 => any_node?,
+        _ => return raft::random_deposit(rng, sim),
+    };
+    Some(Event::Read(node, "balance".into(), ReadMode::Index))
+}
+
+/// One request in three is a deposit. The others ask a leader to add or remove one or two nodes.
+fn random_change_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
+    let leader = leader(rng, sim)?;
+    if rng.below(3) == 0 {
+        return raft::random_deposit(rng, sim);
+    }
+
+    let node_count = sim.config().nodes;
+    let mut new_members = members(&sim.node(leader));
+    let changes = 1 + rng.below(2);
+    for _ in 0..changes {
+        let node = NodeId::all(node_count).nth(rng.below(usize::from(node_count)))?;
+        let was_member = new_members.remove(node);
+        if !was_member {
+            new_members.insert(node);
+        }
+    }
+    if new_members.is_empty() {
+        return None;
+    }
+
+    let names = join(new_members.iter().map(NodeId::name), ",");
+    Some(Event::Request(leader, format!("{MEMBERS_PREFIX}{names}").into()))
+}
+
+fn is_established_leader(view: &NodeView<'_>) -> bool {
+    view.has_role("leader") && has_own_commit(view)
+}
+
+fn is_new_leader(view: &NodeView<'_>) -> bool {
+    view.has_role("leader") && !has_own_commit(view)
+}
+
+/// Whether an entry of the leader's own term is committed.
+fn has_own_commit(view: &NodeView<'_>) -> bool {
+    view.log().term_at(view.own_number(&fields::COMMIT)) == Some(view.own_number(&fields::TERM))
+}
+
+fn members(node: &NodeFacts) -> NodeSet {
+    let Some(Datum::Nodes(members)) = node.field(fields::MEMBERS.name) else { return NodeSet::default() };
+    members
+}
+
+/// The requested configuration.
+fn requested_members(view: &NodeView<'_>) -> Option<NodeSet> {
+    view.command()?.strip_prefix(MEMBERS_PREFIX)?.split(',').map(|name| name.parse().ok()).collect()
+}
+
+/// How many nodes differ between the requested configuration and the current one.
+fn changed_members(view: &NodeView<'_>) -> usize {
+    let old = members(view.me);
+    let new = requested_members(view).unwrap_or_default();
+
+    let removed = old.iter().filter(|node| !new.contains(*node)).count();
+    let added = new.iter().filter(|node| !old.contains(*node)).count();
+    removed + added
+}
+
+fn asks_for_change(view: &NodeView<'_>) -> bool {
+    requested_members(view).is_some() && changed_members(view) > 0
+}
+
+fn has_uncommitted_change(view: &NodeView<'_>) -> bool {
+    view.log().last_index_where(is_config_entry) > view.own_number(&fields::COMMIT)
+}
+
+fn is_config_entry(entry: &Entry) -> bool {
+    entry.command.as_ref().is_some_and(|command| command.starts_with(MEMBERS_PREFIX))
+}

@@ -1,0 +1,167 @@
+//! The status of each lesson, the next lesson to take, and the questions to review.
+//!
+//! The *library* is the list of built-in lessons, and a *card* has the metadata of one. A *record* holds the learner's
+//! results in one lesson. A *placement test* lets learners skip the lessons that they already know.
+
+use super::record::{LessonRecord, Progress};
+use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::library::{LessonCard, library};
+use crate::teaching::practice::{Rule, rule};
+
+/// How far the learner has come in a lesson.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LessonStatus {
+    /// Not started.
+    New,
+    /// Started but not finished.
+    Begun,
+    /// Already known: the learner answered the placement question for this lesson, or for one that builds on
+    /// it, correctly.
+    Known,
+    /// Finished.
+    Finished,
+}
+
+impl LessonStatus {
+    /// The status that a lesson's own record shows, whatever other lessons imply.
+    pub(crate) fn of_record(record: Option<&LessonRecord>) -> LessonStatus {
+        match record {
+            Some(record) if record.finished => LessonStatus::Finished,
+            Some(record) if record.task.is_some() => LessonStatus::Begun,
+            Some(record) if record.known => LessonStatus::Known,
+            _ => LessonStatus::New,
+        }
+    }
+
+    /// Whether the learner has yet to take the lesson.
+    pub(crate) fn is_open(self) -> bool {
+        matches!(self, LessonStatus::New | LessonStatus::Begun)
+    }
+
+    /// The name used in listings. Its catalog key is `learn.<name>`.
+    pub fn name(self) -> &'static str {
+        match self {
+            LessonStatus::New => "new",
+            LessonStatus::Begun => "begun",
+            LessonStatus::Known => "known",
+            LessonStatus::Finished => "finished",
+        }
+    }
+}
+
+/// A lesson and the id of one of its question tasks.
+pub type QuestionId = (&'static LessonCard, String);
+
+/// Each rule of [`practice`](crate::teaching::practice), with the id of the lesson that teaches it. For example, the lesson
+/// `raft-election` teaches the rule `terms`.
+const LESSON_OF_RULE: [(&str, &str); 24] = [
+    // Raft.
+    ("terms", "raft-election"),
+    ("votes", "raft-split-vote"),
+    ("up-to-date", "raft-election-restriction"),
+    ("entries", "raft-log-repair"),
+    ("commit", "raft-figure-8"),
+    ("reads", "three-reads"),
+    ("members", "raft-membership"),
+    // Paxos.
+    ("promises", "paxos-four-messages"),
+    ("accepts", "paxos-four-messages"),
+    ("adopts", "paxos-adopt"),
+    ("counts", "paxos-learn"),
+    // Multi-Paxos.
+    ("all-slots", "paxos-multi"),
+    ("stable-leader", "paxos-multi"),
+    ("slot-order", "paxos-multi"),
+    ("takeover", "paxos-multi"),
+    // Two-phase commit.
+    ("prepared", "all-or-nothing"),
+    ("decided", "all-or-nothing"),
+    ("in-doubt", "all-or-nothing"),
+    ("outcome", "all-or-nothing"),
+    // Whole clusters and histories.
+    ("electable", "raft-election-restriction"),
+    ("safe-entries", "raft-figure-8"),
+    ("possible-logs", "raft-log-repair"),
+    ("histories", "client-histories"),
+    ("choosable", "paxos-adopt"),
+];
+
+/// The lesson that teaches a rule.
+pub(crate) fn lesson_of_rule(rule: Rule) -> Option<&'static LessonCard> {
+    let (_, id) = LESSON_OF_RULE.iter().find(|(name, _)| *name == rule.name)?;
+    library().iter().find(|card| card.id == *id)
+}
+
+/// The rules for one node that a lesson teaches.
+pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {
+    LESSON_OF_RULE.iter().filter(|(_, id)| *id == lesson).filter_map(|(name, _)| rule(name)).collect()
+}
+
+impl Progress {
+    /// The status of each lesson, in the order of the library.
+    pub fn statuses(&self) -> Vec<LessonStatus> {
+        let mut statuses: Vec<LessonStatus> =
+            library().iter().map(|card| LessonStatus::of_record(self.lessons.get(&card.id))).collect();
+
+        // A learner who knows a lesson also knows its prerequisites, and theirs. They all come before it in the library,
+        // so one pass from the back finds them.
+        let mut prerequisites: Vec<&String> = Vec::new();
+        for (card, status) in library().iter().zip(&mut statuses).rev() {
+            let is_known = *status == LessonStatus::Known || prerequisites.contains(&&card.id);
+            if !is_known {
+                continue;
+            }
+            prerequisites.extend(&card.requires);
+
+            // If the lesson has a record of its own, such as a wrong answer, that decides its status.
+            if !self.lessons.contains_key(&card.id) {
+                *status = LessonStatus::Known;
+            }
+        }
+        statuses
+    }
+
+    /// Each lesson of the library with its status.
+    pub(super) fn lessons_with_status(
+        &self,
+    ) -> impl DoubleEndedIterator<Item = (&'static LessonCard, LessonStatus)> {
+        library().iter().zip(self.statuses())
+    }
+
+    /// The most recently opened lesson, if it is in progress.
+    pub(crate) fn in_progress(&self) -> Option<&'static LessonCard> {
+        let mut begun = self
+            .lessons_with_status()
+            .filter(|(_, status)| *status == LessonStatus::Begun)
+            .map(|(card, _)| card);
+        match &self.latest {
+            Some(latest) => begun.find(|card| card.id == *latest),
+            // Earlier versions did not store the most recent lesson.
+            None => begun.next_back(),
+        }
+    }
+
+    /// The next lesson: the most recently opened one if it is in progress, otherwise the next of the course. After the
+    /// course, it is its sequel, and then the first that is neither finished nor known.
+    pub fn next(&self) -> Option<&'static LessonCard> {
+        if let Some(card) = self.in_progress() {
+            return Some(card);
+        }
+
+        let course = self.course();
+        match course.next() {
+            Next::Lesson(card) => Some(card),
+            Next::Score(_) | Next::Choice => course.remaining().next(),
+            Next::Closing => {
+                let first_open = self.lessons_with_status().find(|(_, status)| status.is_open());
+                course.sequel.or(first_open.map(|(card, _)| card))
+            }
+        }
+    }
+
+    /// The first lesson of a group that is unfinished, or else the first of all.
+    pub(crate) fn next_among<'a>(&self, ids: &'a [String]) -> &'a str {
+        let next = ids.iter().position(|id| self.lessons.get(id).is_none_or(|record| !record.finished));
+        &ids[next.unwrap_or(0)]
+    }
+}

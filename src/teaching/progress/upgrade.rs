@@ -1,0 +1,106 @@
+//! Updates progress that an earlier release has saved, because tasks have since been removed, and lessons split in two.
+//!
+//! The [table of moved tasks](course::moves) says where each position, answer and hint belongs now.
+//!
+//! The first half of a split lesson keeps its id, so "finished" under that id can mean the whole lesson or only the
+//! first half. To tell them apart, this release marks the record of every first half with [`CONTINUED_IN`].
+
+use super::merge::merge_lesson;
+use super::record::{END, LessonRecord, Progress};
+use crate::teaching::lesson::course;
+use std::collections::BTreeSet;
+
+/// The key in the record of a first half. Its value is the id of the second half.
+const CONTINUED_IN: &str = "continued_in";
+
+impl Progress {
+    /// Moves all results to the present lessons and tasks. Doing so again changes nothing.
+    pub(super) fn upgraded(mut self) -> Progress {
+        let revised_lessons: BTreeSet<&str> = course::moves().map(|((lesson, _), _)| lesson).collect();
+        for lesson in revised_lessons {
+            self.upgrade_lesson(lesson);
+        }
+
+        self.mark_first_halves();
+        self
+    }
+
+    /// Updates the record of one lesson, and moves a part of it to the second half if the lesson was split.
+    fn upgrade_lesson(&mut self, lesson: &str) {
+        let Some(mut record) = self.lessons.remove(lesson) else { return };
+        let moved = take_moved_results(lesson, &mut record);
+
+        if let Some(second_half) = course::second_half(lesson) {
+            let is_in_second_half = moved.task.is_some() && !record.finished;
+            self.add_second_half(second_half, moved, &record);
+
+            // A learner who was working on a task of the second half has finished the first, and continues in the second.
+            if is_in_second_half {
+                record.finished = true;
+                if self.latest.as_deref() == Some(lesson) {
+                    self.latest = Some(second_half.into());
+                }
+            }
+        }
+        self.lessons.insert(lesson.into(), record);
+    }
+
+    /// Stores the results that have `moved` out of the `first_half` of a lesson under the id of its second half.
+    fn add_second_half(&mut self, id: &str, mut moved: LessonRecord, first_half: &LessonRecord) {
+        let is_from_before_split = !first_half.others.contains_key(CONTINUED_IN);
+        if is_from_before_split {
+            moved.finished = first_half.finished;
+            moved.known = first_half.known;
+            if first_half.finished {
+                moved.task = Some(END.into());
+            }
+        }
+
+        if moved != LessonRecord::default() {
+            let existing = self.lessons.remove(id).unwrap_or_default();
+            self.lessons.insert(id.into(), merge_lesson(id, existing, moved));
+        }
+    }
+
+    /// Marks the records of lessons that were split as covering only the first half.
+    pub(super) fn mark_first_halves(&mut self) {
+        for (lesson, record) in &mut self.lessons {
+            if let Some(second) = course::second_half(lesson) {
+                record.others.insert(CONTINUED_IN.into(), second.into());
+            }
+        }
+    }
+}
+
+/// Updates the current task of a record, and takes out the results of the tasks that now belong to another lesson.
+fn take_moved_results(lesson: &str, record: &mut LessonRecord) -> LessonRecord {
+    let mut moved = LessonRecord::default();
+    for ((old_lesson, old_task), (new_lesson, new_task)) in course::moves() {
+        if old_lesson != lesson {
+            continue;
+        }
+
+        let is_current = record.task.as_deref() == Some(old_task);
+
+        // A move within the lesson means that the task was removed. The learner continues with the task that follows it,
+        // but the old results do not belong to that one, so they stay where they are.
+        if new_lesson == lesson {
+            if is_current {
+                record.task = Some(new_task.into());
+            }
+            continue;
+        }
+
+        if let Some(answer) = record.answers.remove(old_task) {
+            moved.answers.insert(new_task.into(), answer);
+        }
+        if let Some(hints) = record.hints.remove(old_task) {
+            moved.hints.insert(new_task.into(), hints);
+        }
+        if is_current {
+            record.task = Some(END.into());
+            moved.task = Some(new_task.into());
+        }
+    }
+    moved
+}

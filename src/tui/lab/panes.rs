@@ -1,0 +1,276 @@
+//! The panes of the lab, which of them are open, and what can be selected in them. Each has a submodule.
+
+pub mod algorithm;
+pub(crate) mod clients;
+pub mod events;
+pub mod explanation;
+pub(crate) mod given_run;
+pub mod inspector;
+pub(crate) mod outlook;
+pub(crate) mod pages;
+pub mod sequence;
+pub(crate) mod side_panes;
+pub mod timeline;
+pub mod verdicts;
+
+use crate::explain::pseudocode::LineId;
+use crate::model::{MessageId, NodeId};
+use crate::sim::history::MomentId;
+
+/// A part of the lab's screen that can have the focus.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Pane {
+    /// The pending messages and timers.
+    #[default]
+    InFlight,
+    /// The last event and its reasons.
+    Explanation,
+    /// A row for each node, with its log.
+    Nodes,
+    /// The timeline with its branches.
+    Timeline,
+    /// The inside of the selected message or node. It takes the focus only to be scrolled.
+    Inspector,
+    /// What can still happen.
+    Outlook,
+    /// The pseudocode.
+    Algorithm,
+    /// Whether the protocol is safe and makes progress.
+    Verdicts,
+    Clients,
+    Guarantees,
+    /// One of the views that `show` prints. [`Panes::printed`] says which.
+    Printed,
+}
+
+impl Pane {
+    /// The panes with a fixed title, in tab order.
+    pub const ALL: [Pane; 9] = {
+        use Pane::*;
+        [InFlight, Explanation, Nodes, Timeline, Outlook, Algorithm, Verdicts, Clients, Guarantees]
+    };
+
+    /// Whether it opens over the right column.
+    pub fn is_side_pane(self) -> bool {
+        !matches!(self, Pane::InFlight | Pane::Explanation | Pane::Nodes | Pane::Timeline | Pane::Inspector)
+    }
+
+    /// Its name in catalog keys.
+    pub fn name(self) -> &'static str {
+        match self {
+            Pane::InFlight => "next",
+            Pane::Explanation => "now",
+            Pane::Nodes => "servers",
+            Pane::Timeline => "time",
+            Pane::Inspector => "inspector",
+            Pane::Outlook => "outlook",
+            Pane::Algorithm => "algorithm",
+            Pane::Verdicts => "verdicts",
+            Pane::Clients => "clients",
+            Pane::Guarantees => "guarantees",
+            Pane::Printed => "printed",
+        }
+    }
+
+    /// The catalog key of its title.
+    pub fn title(self) -> String {
+        format!("pane.{}", self.name())
+    }
+}
+
+/// Something that can be selected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    Node(NodeId),
+    Message(MessageId),
+    /// A timer of a node, by its index.
+    Timer(NodeId, usize),
+    /// An entry of a node's log, by its index.
+    Entry(NodeId, u64),
+    Moment(MomentId),
+    /// A branch of the history, by its index.
+    Branch(usize),
+    /// A link to another event, by its index.
+    Related(usize),
+    Code(CodeRow),
+    /// A row of the outlook, by its index.
+    Prospect(usize),
+    /// A column heading of the node table, by its index.
+    Heading(usize),
+}
+
+/// A row of the algorithm pane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CodeRow {
+    Handler(usize),
+    Line(LineId),
+    /// Shows or hides the lines that this cluster does not usually run.
+    Extensions,
+}
+
+impl CodeRow {
+    /// The index of the handler that the row belongs to.
+    pub fn handler(self) -> Option<usize> {
+        match self {
+            CodeRow::Handler(index) | CodeRow::Line((index, _)) => Some(index),
+            CodeRow::Extensions => None,
+        }
+    }
+}
+
+/// The open panes, and how far each is scrolled.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Panes {
+    /// The pane that receives the arrow keys and `enter`.
+    focus: Pane,
+    /// The pane that is open over the right column.
+    side: Option<Pane>,
+    /// Whether the side pane also covers the map.
+    zoomed: bool,
+    /// Scroll offsets in rows. For the logs, in entries before the newest.
+    scrolled: [usize; Pane::Printed as usize + 1],
+    /// The name of the view in `Pane::Printed`.
+    printed: &'static str,
+    /// Whether the sequence diagram replaces the picture.
+    sequence: bool,
+    /// Whether the user has opened the inspector.
+    inspector: bool,
+    /// Whether a ring replaces the lanes.
+    map: bool,
+    /// Whether the timeline is open.
+    timeline: bool,
+    /// The index of the selected column heading in the node table.
+    heading: usize,
+    /// Whether a menu, a prompt or the help is open over the lab, and takes its keys.
+    is_covered: bool,
+    /// Whether that is the prompt for a command, which may need the numbers of messages.
+    is_typing_command: bool,
+}
+
+impl Panes {
+    pub fn focus(&self) -> Pane {
+        self.focus
+    }
+
+    /// Focuses a pane, and opens or uncovers it.
+    pub(super) fn set_focus(&mut self, pane: Pane) {
+        self.focus = pane;
+        match pane {
+            Pane::InFlight | Pane::Explanation => self.side = None,
+            Pane::Timeline => self.timeline = true,
+            Pane::Nodes | Pane::Inspector => {}
+            side_pane => self.side = Some(side_pane),
+        }
+    }
+
+    pub fn side(&self) -> Option<Pane> {
+        self.side
+    }
+
+    pub fn is_zoomed(&self) -> bool {
+        self.zoomed
+    }
+
+    pub(super) fn toggle_zoom(&mut self) {
+        self.zoomed = !self.zoomed;
+    }
+
+    pub fn printed(&self) -> &'static str {
+        self.printed
+    }
+
+    pub(super) fn set_printed(&mut self, name: &'static str) {
+        self.printed = name;
+    }
+
+    pub fn has_sequence(&self) -> bool {
+        self.sequence
+    }
+
+    pub(super) fn show_sequence(&mut self, is_shown: bool) {
+        self.sequence = is_shown;
+    }
+
+    pub fn has_inspector(&self) -> bool {
+        self.inspector
+    }
+
+    pub fn show_inspector(&mut self, is_shown: bool) {
+        self.inspector = is_shown;
+    }
+
+    pub fn has_map(&self) -> bool {
+        self.map
+    }
+
+    pub fn show_map(&mut self, is_shown: bool) {
+        self.map = is_shown;
+    }
+
+    pub fn has_timeline(&self) -> bool {
+        self.timeline
+    }
+
+    pub fn show_timeline(&mut self, is_shown: bool) {
+        self.timeline = is_shown;
+    }
+
+    pub fn heading(&self) -> usize {
+        self.heading
+    }
+
+    pub(super) fn select_heading(&mut self, index: usize) {
+        self.heading = index;
+    }
+
+    pub fn is_covered(&self) -> bool {
+        self.is_covered
+    }
+
+    pub fn is_typing_command(&self) -> bool {
+        self.is_typing_command
+    }
+
+    pub(crate) fn set_covered(&mut self, is_covered: bool, is_typing_command: bool) {
+        self.is_covered = is_covered;
+        self.is_typing_command = is_typing_command;
+    }
+
+    /// How far a pane is scrolled.
+    pub fn scroll(&self, pane: Pane) -> usize {
+        self.scrolled[pane as usize]
+    }
+
+    pub(super) fn scroll_to(&mut self, pane: Pane, offset: usize) {
+        self.scrolled[pane as usize] = offset;
+    }
+
+    /// Scrolls a pane back to where it starts.
+    pub(crate) fn reset_scroll(&mut self, pane: Pane) {
+        self.scroll_to(pane, 0);
+    }
+
+    /// The catalog key of the side pane's title.
+    pub fn title(&self) -> Option<String> {
+        match self.side? {
+            Pane::Printed => Some(format!("pane.{}", self.printed)),
+            pane => Some(pane.title()),
+        }
+    }
+
+    /// The panes that the tab key visits.
+    pub fn open_panes(&self) -> Vec<Pane> {
+        let mut panes = match self.side {
+            Some(side) => vec![side],
+            None if self.inspector && !self.sequence => {
+                vec![Pane::InFlight, Pane::Inspector, Pane::Explanation]
+            }
+            None => vec![Pane::InFlight, Pane::Explanation],
+        };
+        panes.push(Pane::Nodes);
+        if self.timeline {
+            panes.push(Pane::Timeline);
+        }
+        panes
+    }
+}

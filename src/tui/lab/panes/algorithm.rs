@@ -1,0 +1,195 @@
+//! The algorithm pane: which handlers of the pseudocode are open, and which row is selected.
+//!
+//! The pseudocode has a *handler* for each kind of event. Some handlers and lines are *unusual*: they belong to an
+//! option that is off, or to a rare case, and are hidden unless something draws attention to them. A line is
+//! *changeable* if one of the bugs that the user can inject would alter it.
+
+use super::CodeRow;
+use crate::explain::pseudocode::{Line, LineId, Pseudocode, StepTrace};
+use crate::model::{Event, InjectedBug, UiText};
+use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
+use crate::tui::lab::Lab;
+use std::collections::BTreeMap;
+
+pub(crate) mod keys;
+pub(crate) mod update;
+pub(crate) mod view;
+
+/// What the user has selected, opened and folded in the pseudocode.
+#[derive(Debug, Default)]
+pub struct AlgorithmPane {
+    /// The row that the user has selected. Without one, the selection follows the explained step.
+    selected: Option<CodeRow>,
+    /// The indexes of the handlers that the user has opened (`true`) or folded since the last step.
+    toggled: BTreeMap<usize, bool>,
+    /// Whether extensions that are off, and rare cases, are listed.
+    shows_all: bool,
+}
+
+impl AlgorithmPane {
+    pub(crate) fn select(&mut self, row: CodeRow) {
+        self.selected = Some(row);
+    }
+}
+
+/// The pseudocode as it is shown at the current step.
+#[derive(Debug)]
+pub struct Listing<'a> {
+    lab: &'a Lab,
+    pub code: &'static Pseudocode,
+    /// The lines that the explained step has executed.
+    pub trace: StepTrace,
+}
+
+impl Lab {
+    /// The pseudocode of the protocol, with the lines that the explained step has executed.
+    pub fn listing(&self) -> Listing<'_> {
+        let profile = self.facts.profile;
+        let config = &self.facts.config;
+        let code = Pseudocode::of(profile);
+        let trace = self.explained_step().map(|step| code.trace(step, profile, config));
+        Listing { lab: self, code, trace: trace.unwrap_or_default() }
+    }
+}
+
+impl Listing<'_> {
+    /// The visible rows, from the top.
+    pub fn rows(&self) -> Vec<CodeRow> {
+        let mut rows = Vec::new();
+        for handler in 0..self.code.handlers.len() {
+            if !self.shows_handler(handler) {
+                continue;
+            }
+            rows.push(CodeRow::Handler(handler));
+            if self.is_open(handler) {
+                rows.extend(self.line_ids(handler).filter(|id| self.shows_line(*id)).map(CodeRow::Line));
+            }
+        }
+
+        if self.has_extensions() {
+            rows.push(CodeRow::Extensions);
+        }
+        rows
+    }
+
+    /// Whether there is a handler or a line that this cluster does not usually run.
+    fn has_extensions(&self) -> bool {
+        let profile = self.lab.facts.profile;
+        let config = &self.lab.facts.config;
+        self.code.handlers.iter().any(|handler| !handler.is_usual(profile, config))
+            || self.code.lines().any(|(_, line)| !line.is_usual(profile, config))
+    }
+
+    /// The row that the user has selected, or else the handler of the explained step.
+    pub fn selected(&self) -> Option<CodeRow> {
+        self.lab.algorithm.selected.or_else(|| self.default_handler().map(CodeRow::Handler))
+    }
+
+    /// The handler of the explained step, or else one that the step has run, or else the first one that is listed.
+    fn default_handler(&self) -> Option<usize> {
+        let count = self.code.handlers.len();
+        let active = self.trace.handler.or_else(|| (0..count).find(|handler| self.trace.includes(*handler)));
+        active.or_else(|| (0..count).find(|handler| self.shows_handler(*handler)))
+    }
+
+    pub fn line(&self, (handler, number): LineId) -> &'static Line {
+        &self.code.handlers[handler].lines[number]
+    }
+
+    /// The lines of a handler, including those that are not listed.
+    pub fn line_ids(&self, handler: usize) -> impl Iterator<Item = LineId> + use<> {
+        (0..self.code.handlers[handler].lines.len()).map(move |number| (handler, number))
+    }
+
+    /// Whether a handler's lines are listed. Those of the explained step are, and those with an injected bug.
+    pub fn is_open(&self, handler: usize) -> bool {
+        match self.lab.algorithm.toggled.get(&handler) {
+            Some(&is_open) => is_open,
+            None => self.trace.includes(handler) || self.has_injected(handler),
+        }
+    }
+
+    /// Whether a bug can change one of the lines that a handler lists when it is open.
+    pub fn is_changeable(&self, handler: usize) -> bool {
+        self.line_ids(handler).any(|id| self.shows_line(id) && !self.line(id).changes.is_empty())
+    }
+
+    /// The injected bugs that change a line.
+    pub fn injected(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
+        let line = self.line(id);
+        self.lab.facts.injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
+    }
+
+    /// Whether an injected bug changes a line of a handler.
+    fn has_injected(&self, handler: usize) -> bool {
+        self.line_ids(handler).any(|id| self.injected(id).next().is_some())
+    }
+
+    /// Whether a handler is listed. An unusual one is left out unless something draws attention to it.
+    fn shows_handler(&self, index: usize) -> bool {
+        let facts = &self.lab.facts;
+        let pane = &self.lab.algorithm;
+        pane.shows_all
+            || self.code.handlers[index].is_usual(facts.profile, &facts.config)
+            || self.trace.includes(index)
+            || self.has_injected(index)
+            || pane.selected.and_then(CodeRow::handler) == Some(index)
+    }
+
+    /// Whether a line is listed when its handler is open.
+    fn shows_line(&self, id: LineId) -> bool {
+        let facts = &self.lab.facts;
+        let pane = &self.lab.algorithm;
+        pane.shows_all
+            || self.line(id).is_usual(facts.profile, &facts.config)
+            || self.trace.marks.iter().any(|mark| mark.line == id)
+            || self.injected(id).next().is_some()
+            || pane.selected == Some(CodeRow::Line(id))
+    }
+
+    /// The lines that can be changed, in the handlers that are listed.
+    pub fn changeable_lines(&self) -> Vec<LineId> {
+        let mut changeable = Vec::new();
+        for (id, line) in self.code.lines() {
+            let (handler, _) = id;
+            if !line.changes.is_empty() && self.shows_handler(handler) && self.shows_line(id) {
+                changeable.push(id);
+            }
+        }
+        changeable
+    }
+
+    /// What `enter` does on a row, and its label.
+    pub fn action(&self, row: CodeRow) -> Result<(&'static str, LabCommand), UiText> {
+        match row {
+            CodeRow::Handler(index) => {
+                let label = if self.is_open(index) { "algorithm.fold" } else { "algorithm.open" };
+                Ok((label, LabCommand::Code(CodeChoice::Toggle(index))))
+            }
+            CodeRow::Extensions => {
+                let label = if self.lab.algorithm.shows_all { "algorithm.hide" } else { "algorithm.show" };
+                Ok((label, LabCommand::Code(CodeChoice::Extensions)))
+            }
+            CodeRow::Line(id) => {
+                if let Some(bug) = self.injected(id).next() {
+                    Ok(("algorithm.undo", LabCommand::Run(Event::FixBug(bug).into())))
+                } else if self.line(id).changes.is_empty() {
+                    Err(UiText::plain("algorithm.fixed-line"))
+                } else {
+                    Ok(("algorithm.change", LabCommand::Menu(MenuKind::LineBugs)))
+                }
+            }
+        }
+    }
+
+    /// What `enter` does on the selected row, and its label.
+    pub fn selected_action(&self) -> Result<(&'static str, LabCommand), UiText> {
+        self.action(self.selected().ok_or_else(|| UiText::plain("algorithm.no-pseudocode"))?)
+    }
+
+    /// The bugs that can change the selected line.
+    pub fn bugs_of_selected_line(&self) -> Vec<&'static InjectedBug> {
+        let Some(CodeRow::Line(id)) = self.selected() else { return Vec::new() };
+        self.line(id).changes.iter().filter_map(|change| self.lab.facts.profile.bug(&change.bug)).collect()
+    }
+}

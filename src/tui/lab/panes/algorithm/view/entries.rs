@@ -1,0 +1,234 @@
+//! The rows of the algorithm pane as text, for both the terminal and the touch screen.
+//!
+//! The pane shows the pseudocode of the protocol, divided into a *handler* for each kind of event. A [`Listing`] says
+//! which lines are visible, and its *trace* has a [`Mark`] for each line that the explained step ran. A bug that the user
+//! has injected appears as a diff: the line of the paper is removed, or another one is added after it, or both.
+
+use crate::explain::pseudocode::{Change, Line, LineId, Mark};
+use crate::model::config::RunFormat;
+use crate::model::{Datum, Event, labels};
+use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::CodeRow;
+use crate::tui::lab::panes::algorithm::Listing;
+
+/// What a row is in the diff between the paper and the injected bugs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Diff {
+    #[default]
+    Same,
+    Removed,
+    Added,
+}
+
+/// What a row did in the explained step.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Effect {
+    #[default]
+    Idle,
+    Ran,
+    /// It belongs to a bug that made the step differ from the paper.
+    BugActed,
+}
+
+/// One row of text. A line with injected bugs has several.
+#[derive(Clone, Debug, Default)]
+pub struct Entry {
+    pub text: String,
+    /// A text at the right: a citation, what the line did, or the name of a bug.
+    pub aside: String,
+    /// The level of indentation; 0 for a handler.
+    pub depth: u16,
+    pub diff: Diff,
+    pub effect: Effect,
+    pub is_changeable: bool,
+}
+
+/// The entries that show a row of the listing.
+pub fn of(row: CodeRow, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
+    match row {
+        CodeRow::Handler(index) => vec![handler(index, listing, cx)],
+        CodeRow::Line(id) => line(id, listing, cx),
+        CodeRow::Extensions => {
+            let shows_all = cx.lab.algorithm.shows_all;
+            let key = if shows_all { "algorithm.hide-extensions" } else { "algorithm.show-extensions" };
+            vec![Entry {
+                text: format!("{} {}", cx.theme.glyphs.more, cx.catalog.get(key)),
+                ..Entry::default()
+            }]
+        }
+    }
+}
+
+/// The heading of a handler. If it has just handled a message, it also names the sender.
+fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+    let handler = &listing.code.handlers[index];
+    let catalog = cx.catalog;
+    let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
+    if listing.trace.handler == Some(index)
+        && let Some(step) = cx.lab.explained_step()
+        && let (Event::Deliver(_), Some(message)) = (&step.event, step.message.as_deref())
+    {
+        text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
+    }
+
+    let aside = option_hint(handler.option(), cx).unwrap_or_else(|| handler.cite.clone());
+    let is_changeable = !listing.is_open(index) && listing.is_changeable(index);
+    Entry { text, aside, is_changeable, ..Entry::default() }
+}
+
+/// The option that a row needs, if it is off.
+fn option_hint(option: &str, cx: Context<'_>) -> Option<String> {
+    let facts = &cx.lab.facts;
+    if crate::explain::pseudocode::is_set(option, facts.profile, &facts.config) {
+        return None;
+    }
+    Some(cx.catalog.fill("algorithm.option", &[("name", String::from(option).into())]))
+}
+
+/// A line of the paper, followed by the lines that injected bugs put in its place or after it.
+fn line(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
+    let line = listing.line(id);
+    let changes: Vec<&Change> = listing.injected(id).filter_map(|bug| line.change(bug.name)).collect();
+    let removal = changes.iter().copied().find(|change| change.removes);
+
+    let mut entries = vec![paper_line(id, removal, listing, cx)];
+    for change in changes.iter().filter(|change| change.adds) {
+        entries.push(added_line(id, change, listing, cx));
+    }
+    entries
+}
+
+/// A line as the paper has it. `removal` is the change of an injected bug that removes or replaces it.
+fn paper_line(id: LineId, removal: Option<&Change>, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+    let line = listing.line(id);
+    let text = cx.catalog.get(&listing.code.line_key(line)).into();
+    let plain = Entry { text, depth: depth(line), ..Entry::default() };
+    let missing_option = option_hint(line.option(), cx);
+
+    match removal {
+        None => Entry {
+            aside: missing_option.unwrap_or_else(|| note(id, listing, cx)),
+            effect: if has_run(id, listing) { Effect::Ran } else { Effect::Idle },
+            is_changeable: !line.changes.is_empty(),
+            ..plain
+        },
+        // The replacement below this line names the bug, and shows whether it acted.
+        Some(change) if change.adds => {
+            Entry { diff: Diff::Removed, aside: missing_option.unwrap_or_default(), ..plain }
+        }
+        Some(change) => Entry {
+            diff: Diff::Removed,
+            aside: change.bug.clone(),
+            effect: if has_acted(change, id, listing) { Effect::BugActed } else { Effect::Idle },
+            ..plain
+        },
+    }
+}
+
+/// The line that a bug puts in the place of a line of the paper, or after it.
+fn added_line(id: LineId, change: &Change, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+    let line = listing.line(id);
+    let effect = if has_acted(change, id, listing) {
+        Effect::BugActed
+    } else if change.removes && has_run(id, listing) {
+        // The replacement ran in place of the paper's line.
+        Effect::Ran
+    } else {
+        Effect::Idle
+    };
+
+    Entry {
+        text: cx.catalog.get(&listing.code.change_key(line, change)).into(),
+        aside: change.bug.clone(),
+        depth: depth(line),
+        diff: Diff::Added,
+        effect,
+        is_changeable: false,
+    }
+}
+
+fn depth(line: &Line) -> u16 {
+    if line.indented { 2 } else { 1 }
+}
+
+/// Whether the explained step ran a line.
+fn has_run(id: LineId, listing: &Listing<'_>) -> bool {
+    listing.trace.marks.iter().any(|mark| mark.line == id)
+}
+
+/// Whether a bug changed the explained step, in the handler of this line.
+fn has_acted(change: &Change, (handler, _): LineId, listing: &Listing<'_>) -> bool {
+    listing.trace.bugs.contains(&(handler, change.bug.as_str()))
+}
+
+/// What a line did in the explained step, in a few words. If it ran several times, the first and the last.
+fn note(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> String {
+    let key = listing.code.note_key(listing.line(id));
+    if !cx.catalog.has(&key) {
+        return String::new();
+    }
+
+    let marks = listing.trace.marks.iter().filter(|mark| mark.line == id);
+    let mut runs: Vec<_> = marks.map(|mark| with_commands(mark, cx)).collect();
+    runs.retain(|values| fills_every_placeholder(cx.catalog.get(&key), values));
+    let (Some(first), Some(last)) = (runs.first(), runs.last()) else { return String::new() };
+
+    let first = cx.catalog.fill(&key, first);
+    let last = cx.catalog.fill(&key, last);
+    if first == last { first } else { format!("{first} {} {last}", cx.theme.glyphs.more) }
+}
+
+/// Whether there is a value for each `{{ name }}` in a catalog entry.
+fn fills_every_placeholder(template: &str, values: &[(&str, Datum)]) -> bool {
+    let mut placeholders = template.split("{{ ").skip(1).filter_map(|rest| rest.split(' ').next());
+    placeholders.all(|placeholder| values.iter().any(|(name, _)| *name == placeholder))
+}
+
+/// The values of a mark. If it is about a range of the node's log, also the commands that are there now.
+fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
+    let commands = commands_in_range(mark, cx).map(|commands| ("commands", commands));
+    mark.values.iter().cloned().chain(commands).collect()
+}
+
+/// The commands in a mark's range, such as `3` or `3–5`, in the log of the node that took the explained step.
+fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
+    let (_, range) = mark.values.iter().find(|(name, _)| *name == "range")?;
+    let range = range.to_string();
+    let mut ends = range.split('–').filter_map(|end| end.parse::<u64>().ok());
+    let first = ends.next()?;
+    let last = ends.next().unwrap_or(first);
+
+    let (_, node) = cx.lab.explained_step()?.before_and_after.as_ref()?;
+    let entries = node.log()?.slice(first.checked_sub(1)?, last);
+    Some(labels::list_entries(&entries, &labels::short_value).into())
+}
+
+/// Warnings about injected bugs that do more in this run than the diff shows.
+pub fn caveats(cx: Context<'_>) -> Vec<String> {
+    let format = cx.lab.facts.config.format;
+    let mut caveats = Vec::new();
+    for bug in &cx.lab.facts.injected_bugs {
+        if format < RunFormat::V4 && RunFormat::CORRECTED_BUGS.contains(&bug.name) {
+            let values = [("format", format.number().into()), ("name", String::from(bug.name).into())];
+            caveats.push(cx.catalog.fill("algorithm.old-format", &values));
+        }
+    }
+    caveats
+}
+
+/// The node and the number of the explained step, if it ran any of the pseudocode.
+pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
+    let step = cx.lab.explained_step()?;
+    let is_shown = (0..listing.code.handlers.len()).any(|index| listing.trace.includes(index));
+    if !is_shown {
+        return None;
+    }
+    let values = [("node", step.node?.into()), ("step", step.number.into())];
+    Some(cx.catalog.fill("algorithm.step", &values))
+}
+
+/// The name of the protocol and of its paper.
+pub fn title(listing: &Listing<'_>, cx: Context<'_>) -> String {
+    let key = listing.code.title_key();
+    cx.catalog.get(if listing.code.handlers.is_empty() { "algorithm.no-pseudocode" } else { &key }).into()
+}

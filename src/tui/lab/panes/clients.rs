@@ -1,0 +1,34 @@
+//! The lab's clients: the latest ones [above the cards](above_cards), and all of them in a table.
+//!
+//! The *subject* of a request is its command, and the *outcome* is what its client knows. What is true stands beside
+//! the logs.
+
+use crate::model::RequestStatus;
+use crate::model::overview::Tone;
+use crate::session::clients::attempts::AttemptRow;
+use crate::tui::lab::context::Context;
+use crate::tui::widgets::paint::TextRows;
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+pub(crate) mod above_cards;
+
+/// What the client knows. An answer that is wrong, or names another value, does not look like a success.
+pub(crate) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
+    let theme = cx.theme;
+    let text = request.client_knowledge(cx.catalog);
+    match request.attempt.status {
+        RequestStatus::Pending | RequestStatus::Unknown => (text, theme.dim),
+        RequestStatus::Refused(_) => (text, theme.bad.not_bold()),
+        RequestStatus::Acknowledged(_) if request.tone() != Tone::Good => (text, theme.warn),
+        RequestStatus::Acknowledged(_) => (format!("{} {text}", theme.glyphs.yes), theme.good()),
+    }
+}
+
+/// The table of all requests, for the *Clients* view.
+pub fn table(cx: Context<'_>, rows: &mut TextRows) {
+    for line in cx.lab.session.client_table(&cx.lab.facts, rows.columns, cx.catalog) {
+        let style = if line.tone == Tone::Neutral { cx.theme.text } else { cx.theme.tone(line.tone) };
+        rows.push(Line::styled(line.text, style));
+    }
+}

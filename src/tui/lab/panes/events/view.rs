@@ -1,0 +1,133 @@
+//! Words the pending events, and the *preview*, which says what the selected one would do before it happens.
+
+use crate::model::overview::Tile;
+use crate::model::{AnyInFlight, Blockage, Datum, Event, MessageId, UiText, labels};
+use crate::session::describe;
+use crate::tui::lab::Lab;
+use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::Target;
+use crate::tui::lab::panes::explanation::view::result;
+
+/// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
+pub fn listed_events(lab: &Lab) -> Vec<Target> {
+    let current = lab.current_event();
+    let mut targets = lab.events_by_row();
+    targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
+    targets
+}
+
+/// The route and the label of a message.
+pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
+    let message = &*flight.message;
+    format!("{} {} {}  {}", message.from(), cx.theme.glyphs.arrow, message.to(), message_label(cx, flight))
+}
+
+/// The label of a message with all its entries, and with a plain explanation unless the detailed level is on.
+fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
+    let catalog = cx.catalog;
+    let message = &*flight.message;
+    let MessageId(number) = message.id();
+    let shown = cx.lab.cache.diagram.messages.iter().find(|shown| shown.id == number);
+    // A protocol of another crate may have no labels.
+    let Some(label) = shown.map(|shown| &shown.label).filter(|label| catalog.has(&label.key)) else {
+        let name_in_paper = message.kind().paper_name;
+        return format!("{name_in_paper} {}", describe::message_contents(message));
+    };
+
+    // The variant `-whole` of a label lists all entries, where the map shows only some.
+    let mut whole = UiText::new(format!("{}-whole", label.key), label.arguments.clone());
+    if let Some(Datum::Entries(entries)) = message.field("entries") {
+        whole = whole.with("all", labels::list_entries(&entries, &ToString::to_string));
+    }
+    let text = catalog.format(&whole).replace(['“', '”'], "");
+
+    let detail_key = format!("{}-detail", label.key);
+    if !catalog.has(&detail_key) || catalog.language.is_detailed() {
+        return text;
+    }
+    let detail = catalog.fill(&detail_key, &label.arguments);
+    catalog.fill("lab.label-detail", &[("label", text.into()), ("detail", detail.into())])
+}
+
+/// Why a message cannot arrive.
+pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
+    let from = flight.message.from();
+    let to = flight.message.to();
+    let key = match cx.lab.facts.blockage(from, to) {
+        _ if flight.held => "lab.delayed",
+        Some(Blockage::Down) => "lab.receiver-down",
+        Some(Blockage::Cut) => "lab.link-down",
+        Some(Blockage::Paused) => "lab.receiver-paused",
+        None => return None,
+    };
+    Some(UiText::plain(key).with("node", to))
+}
+
+/// Says which timer fires next, and when.
+pub(crate) fn timer_text(cx: Context<'_>, target: Target) -> String {
+    describe_timer(cx.lab, target).map_or(String::new(), |text| cx.catalog.format(&text))
+}
+
+pub(crate) fn describe_timer(lab: &Lab, target: Target) -> Option<UiText> {
+    let Target::Timer(node, index) = target else { return None };
+    let (timer, due) = lab.facts.node(node)?.timers.get(index)?;
+    let time = due.saturating_sub(lab.facts.time);
+    let key = match timer.is_heartbeat {
+        // `→` does not wait for it, so its time would stand still.
+        true if lab.phases.idle_at == Some(lab.cache.moment) => "lab.idle-heartbeat",
+        true => "lab.heartbeat",
+        false => "lab.timer",
+    };
+    Some(UiText::plain(key).with("node", node).with("timer", timer.name).with("time", time))
+}
+
+/// What `space` does in an idle cluster. The text names the key unless `→` does the same.
+pub(crate) fn ready_text(cx: Context<'_>, event: &Event) -> String {
+    cx.catalog.format(&describe_ready(cx.lab, event))
+}
+
+pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
+    let text = match event {
+        Event::Request(_, command) => {
+            let key = if lab.opening_request().is_some() { "lab.next-request" } else { "lab.idle-request" };
+            UiText::plain(key).with("value", Tile::label(Some(command)))
+        }
+        Event::Restart(_) => UiText::plain("lab.next-restart"),
+        _ => UiText::plain("lab.next-resume"),
+    };
+    text.with("node", event.node())
+}
+
+/// The effect of the event that the user has selected, or of crashing the node just selected.
+pub fn preview(cx: Context<'_>) -> Option<String> {
+    let lab = cx.lab;
+    if lab.selection.previews_node && lab.facts.node(lab.selection.node)?.up {
+        return crash_preview(cx);
+    }
+
+    let event = lab.event(lab.selection.event?)?;
+    if lab.is_inspecting() && event.message().is_some() {
+        // The inspector says the same.
+        return None;
+    }
+    let (step, after) = lab.preview(&event)?;
+    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx).into())]))
+}
+
+/// Whether a majority would remain after a crash of the selected node, if the protocol needs one.
+fn crash_preview(cx: Context<'_>) -> Option<String> {
+    let node = cx.lab.selection.node;
+    let (_, after) = cx.lab.preview(&Event::Crash(node)).filter(|_| cx.lab.facts.decides_by_majority())?;
+    let after = after.facts();
+
+    // Separate acceptors are a majority even while no proposer is up.
+    let acceptors = after.config.acceptors();
+    let has_acceptors = after.config.has_separate_roles()
+        && acceptors.iter().any(|node| after.connected_to(node).is_majority_of(acceptors));
+    let key = if has_acceptors || after.first_recovery_step().is_none() {
+        "lab.preview-crash"
+    } else {
+        "lab.preview-outage"
+    };
+    Some(cx.catalog.fill(key, &[("node", node.into())]))
+}

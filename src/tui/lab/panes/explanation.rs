@@ -1,0 +1,166 @@
+//! The pane with the full explanation of an event or the answer to a question, and its links to other events.
+
+use crate::explain::step::StepDescription;
+use crate::explain::why::{CausalHistory, WhyAnswer};
+use crate::model::UiText;
+use crate::sim::Step;
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
+use crate::tui::lab::Lab;
+use std::sync::Arc;
+
+pub(crate) mod keys;
+pub(crate) mod update;
+pub(crate) mod view;
+
+/// The relation of another event to the explained one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relation {
+    Cause,
+    /// The other event supports the answer to a question.
+    Evidence,
+    Effect,
+}
+
+/// A link from an explanation to another event.
+#[derive(Clone, Debug)]
+pub struct Related {
+    pub relation: Relation,
+    /// The number of that event on the path.
+    pub number: u64,
+    pub moment: MomentId,
+    /// What connects the two events.
+    pub description: Vec<UiText>,
+    /// The account of that event, if it is evidence.
+    pub(crate) step_description: Option<StepDescription>,
+}
+
+/// An explained event with its causes and effects, or an answer without an event.
+#[derive(Clone, Debug, Default)]
+pub struct Explained {
+    pub question: Option<UiText>,
+    pub answer: Vec<UiText>,
+    pub moment: Option<MomentId>,
+    /// The explained step, or `None` at the start of the run.
+    pub step: Option<Arc<Step>>,
+    /// The account of that step, once its links are known.
+    pub(crate) step_description: Option<StepDescription>,
+    pub links: Vec<Related>,
+}
+
+impl Explained {
+    /// Explains an event. All links to the same event are joined.
+    pub fn of(number: u64, past: &mut CausalHistory<'_>) -> Explained {
+        let causes = past.causes(number);
+        let effects = past.effects(number);
+
+        let mut explained =
+            Explained { moment: Some(past.id(number)), step: past.step(number), ..Explained::default() };
+        explained.step_description = past.description(number);
+        for link in causes {
+            explained.add_link(Relation::Cause, link.cause, link.description, past);
+        }
+        for link in effects {
+            explained.add_link(Relation::Effect, link.effect, link.description, past);
+        }
+        explained
+    }
+
+    /// Adds a link to the event with this number, or adds the text to such a link if there is one.
+    fn add_link(&mut self, relation: Relation, number: u64, text: UiText, past: &CausalHistory<'_>) {
+        match self.links.iter_mut().find(|link| link.relation == relation && link.number == number) {
+            Some(link) => link.description.push(text),
+            None => {
+                let moment = past.id(number);
+                self.links.push(Related {
+                    relation,
+                    number,
+                    moment,
+                    description: vec![text],
+                    step_description: None,
+                });
+            }
+        }
+    }
+
+    /// An answer, with links to its evidence. An answer without sentences is shown as the explanation of its most
+    /// important step.
+    pub fn answered(question: UiText, answer: WhyAnswer, past: &mut CausalHistory<'_>) -> Explained {
+        let WhyAnswer { sentences, evidence_steps: steps, .. } = answer;
+        let (main_step, evidence) = match steps.split_first() {
+            Some((&first, others)) if sentences.is_empty() => (Explained::of(first, past), others),
+            _ => (Explained::default(), steps.as_slice()),
+        };
+
+        let mut links = evidence_links(evidence, past);
+        links.extend(main_step.links);
+        Explained { question: Some(question), answer: sentences, links, ..main_step }
+    }
+}
+
+/// Links to the steps with these numbers, the oldest first.
+fn evidence_links(steps: &[u64], past: &mut CausalHistory<'_>) -> Vec<Related> {
+    // The start of the run has the number 0, and is not an event.
+    let mut numbers: Vec<u64> = steps.iter().copied().filter(|number| *number > 0).collect();
+    numbers.sort_unstable();
+
+    let mut links = Vec::new();
+    for number in numbers {
+        let moment = past.id(number);
+        let description = past.description(number);
+        links.push(Related {
+            relation: Relation::Evidence,
+            number,
+            moment,
+            description: Vec::new(),
+            step_description: description,
+        });
+    }
+    links
+}
+
+/// The contents of the explanation pane, and the explanations visited before.
+#[derive(Debug, Default)]
+pub struct Explanation {
+    explained: Explained,
+    /// The index of the selected link.
+    selected: Option<usize>,
+    /// Earlier explanations, the oldest first.
+    back_stack: Vec<Explained>,
+}
+
+impl Explanation {
+    /// Adds the causes and effects of the explained step. Finding them takes replays, so it waits until the pane opens.
+    pub fn add_links(&mut self, history: &History) {
+        if self.back_stack.is_empty()
+            && let Some(step) = &self.explained.step
+        {
+            self.explained = Explained::of(step.number, &mut CausalHistory::new(history));
+        }
+    }
+
+    pub(crate) fn select(&mut self, link: usize) {
+        self.selected = Some(link);
+    }
+
+    /// Removes the explanation that was shown before this one from the stack.
+    pub(crate) fn take_earlier(&mut self) -> Option<Explained> {
+        self.back_stack.pop()
+    }
+}
+
+impl Lab {
+    /// Returns the pane to the step that the words are about, still without links.
+    pub(crate) fn reset_explanation(&mut self) {
+        let step = self.explained_step().cloned().map(Arc::new);
+        let moment =
+            step.as_ref().and_then(|step| Timeline::of(self.session.history()).moment_id(step.number));
+        let explained = Explained { moment, step, ..Explained::default() };
+        self.explanation = Explanation { explained, ..Explanation::default() };
+    }
+
+    /// What the pane shows.
+    pub fn explained(&self) -> &Explained {
+        &self.explanation.explained
+    }
+}

@@ -1,0 +1,65 @@
+//! The text of the outlook. A bounded search calls its outcomes *prospects*.
+
+use crate::search::exact::ExactOutlook;
+use crate::session::outlook::{describe_coverage, describe_outcome, summary, verdicts, why_not_exact};
+use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::{Pane, Target};
+use crate::tui::widgets::paint::TextRows;
+use ratatui::text::Line;
+
+/// The selected row of the outlook, while the pane has the focus.
+fn selected_row(cx: Context<'_>) -> Option<usize> {
+    if cx.lab.panes.focus() == Pane::Outlook { cx.lab.selected_outlook_row() } else { None }
+}
+
+/// The prospects, a sentence each; then a summary, and how much was searched.
+pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
+    let Context { theme, catalog, .. } = cx;
+    let why_inexact = match cx.lab.exact_outlook() {
+        Some(Ok(exact)) => return add_exact_outlook(cx, exact, rows),
+        Some(Err(reason)) => why_not_exact(*reason),
+        None => None,
+    };
+    let Some(outlook) = cx.lab.outlook() else { return rows.push(Line::from(theme.glyphs.more)) };
+
+    let selected = selected_row(cx);
+    for index in 0..outlook.prospects.len() {
+        rows.target = Some(Target::Prospect(index));
+        let style = if selected == Some(index) { theme.highlight } else { theme.text };
+        rows.paragraph(&describe_outcome(outlook, index, catalog), style);
+    }
+    rows.target = None;
+
+    for text in summary(outlook).iter() {
+        rows.paragraph(&catalog.format(text), theme.strong);
+    }
+    if let Some(text) = why_inexact {
+        rows.paragraph(&catalog.format(&text), theme.dim);
+    }
+    for text in describe_coverage(outlook, catalog).iter() {
+        rows.paragraph(text, theme.dim);
+    }
+}
+
+/// The verdict of each entry or value, with the reason below it.
+fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows) {
+    let Context { theme, catalog, .. } = cx;
+    let selected = selected_row(cx);
+    if let Some(text) = verdicts::omitted_prefix_row(exact) {
+        rows.paragraph(&catalog.format(&text), theme.dim);
+    }
+    for (index, finding) in verdicts::listed_verdicts(exact).iter().enumerate() {
+        rows.target = Some(Target::Prospect(index));
+        let (start, reason) = verdicts::row(finding, catalog);
+        rows.paragraph(start.trim_end(), if selected == Some(index) { theme.highlight } else { theme.text });
+        if !reason.is_empty() {
+            rows.hanging("  ", &reason, theme.dim);
+        }
+    }
+    rows.target = None;
+
+    rows.paragraph(&catalog.format(&verdicts::footnote(exact)), theme.dim);
+    if let Some(text) = cx.lab.facts.why_no_majority() {
+        rows.paragraph(&catalog.format(&text), theme.dim);
+    }
+}

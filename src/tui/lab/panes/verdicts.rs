@@ -1,0 +1,113 @@
+//! The what-if verdicts on the protocol as it is now, with its injected bugs and options.
+//!
+//! A search in the background tries many runs of the protocol. Its *verdicts* say whether the protocol is still safe
+//! and still makes progress, and a [`FailingRun`] is a run in which it fails. The user can *watch* that run, which then
+//! becomes a [story](crate::tui::lab::story).
+
+use super::Pane;
+use crate::catalog::Setup;
+use crate::experiments::what_if::{FailingRun, WhatIfReport, check_supported};
+use crate::model::UiText;
+use crate::tui::lab::Lab;
+use crate::util::background::Background;
+use std::sync::Arc;
+use std::time::Duration;
+
+pub(crate) mod update;
+pub(crate) mod view;
+
+/// The verdicts, and whether the user waits for their failing run.
+#[derive(Debug, Default)]
+pub(crate) struct VerdictsPane {
+    latest: Option<Verdicts>,
+    /// Set while `g` waits for the search.
+    is_awaited: bool,
+}
+
+impl VerdictsPane {
+    /// How long the search has been running, unless it has ended.
+    pub fn running_time(&self) -> Option<Duration> {
+        let verdicts = self.latest.as_ref()?;
+        verdicts.search.as_ref().map(|_| verdicts.elapsed)
+    }
+
+    /// Whether a failing run will be played as soon as the search has one.
+    pub fn is_awaited(&self) -> bool {
+        self.is_awaited
+    }
+
+    pub fn stop_waiting(&mut self) {
+        self.is_awaited = false;
+    }
+}
+
+/// The search for a run in which the protocol fails, and its results so far.
+#[derive(Debug)]
+pub struct Verdicts {
+    /// The setup that is being judged.
+    subject: Setup,
+    report: WhatIfReport,
+    elapsed: Duration,
+    /// The search while it runs; dropping it stops it.
+    search: Option<Background<WhatIfReport>>,
+}
+
+impl Lab {
+    /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
+    pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
+        let is_special = self.facts.config.hides_bugs
+            || self.mode.task().is_some()
+            || self.session.setup().recording.is_some();
+        if is_special {
+            return Err(UiText::plain("algorithm.no-verdicts"));
+        }
+        check_supported(self.facts.profile, &self.facts.config)
+    }
+
+    /// Whether the open pane shows verdicts.
+    pub fn shows_verdicts(&self) -> bool {
+        let is_wanted = match self.panes.side() {
+            Some(Pane::Algorithm) => !self.facts.injected_bugs.is_empty() && !self.is_watching(),
+            side => side == Some(Pane::Verdicts),
+        };
+        is_wanted && self.check_verdicts_apply().is_ok()
+    }
+
+    /// The setup to judge: that of the run, with the bugs and options of the current step.
+    pub(crate) fn verdict_subject(&self) -> Setup {
+        let mut setup = self.session.setup().clone();
+        setup.injected_bugs = self.facts.injected_bugs.clone();
+        setup.config = self.facts.config;
+        setup
+    }
+
+    /// The verdicts, if they are shown and are about the protocol as it is now.
+    pub(crate) fn current_verdicts(&self) -> Option<&Verdicts> {
+        if !self.shows_verdicts() {
+            return None;
+        }
+        self.searches.verdicts.latest.as_ref().filter(|verdicts| self.is_current_subject(&verdicts.subject))
+    }
+
+    /// Whether a setup has the protocol, the bugs and the options of the current step.
+    fn is_current_subject(&self, subject: &Setup) -> bool {
+        // The search chooses its own cluster sizes.
+        let mut config = subject.config;
+        config.nodes = self.facts.config.nodes;
+
+        subject.profile().name == self.facts.profile.name
+            && subject.injected_bugs == self.facts.injected_bugs
+            && config == self.facts.config
+    }
+
+    /// The run behind the verdicts that are shown, if one fails.
+    pub(crate) fn failing_run(&self) -> Option<&Arc<FailingRun>> {
+        let verdicts = self.current_verdicts()?;
+        let finding = verdicts.report.finding()?;
+
+        // A run that also fails without the bug must not stand in for the one that the search may still find.
+        let may_be_replaced = finding.is_baseline && verdicts.report.has_change;
+        let is_provisional = verdicts.search.is_some() && (may_be_replaced || verdicts.report.is_shrinking);
+        if is_provisional { None } else { Some(finding) }
+    }
+}

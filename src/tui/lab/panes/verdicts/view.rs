@@ -1,0 +1,158 @@
+//! The what-if verdicts on safety and progress: briefly below the algorithm, and in full in their own pane.
+//!
+//! A search in the background tries many runs of the protocol with the bugs that the user has injected. A [`SearchResult`]
+//! says whether it has found one in which the protocol is unsafe, or one in which it gets stuck. Such a run is a
+//! [`FailingRun`]. While the user *watches* it, it is the lab's own run.
+
+use crate::experiments::what_if::wording;
+use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};
+use crate::tui::lab::context::{Context, with_keys};
+use crate::tui::widgets::paint::TextRows;
+use crate::util::text::join;
+use crate::util::text_layout::{pad, width};
+
+/// A verdict as text. A failure is a sentence of its own, without a label.
+pub struct Row {
+    pub label: Option<&'static str>,
+    pub text: String,
+    pub has_failed: bool,
+}
+
+/// The verdicts, or the error that ended the search. The text of a failure names the run that has it.
+pub fn rows(cx: Context<'_>) -> Vec<Row> {
+    let catalog = cx.catalog;
+    if !cx.lab.shows_verdicts() {
+        // While a failing run is played, the only verdict is about that run.
+        let Some(story) = cx.lab.story().filter(|story| story.is_failing()) else { return Vec::new() };
+        let Some(finding) = &story.subject.finding else { return Vec::new() };
+        let is_over = cx.lab.facts.step >= story.last_step;
+        let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
+        let text = failure_text(run, finding, cx);
+        return vec![Row { label: None, text, has_failed: true }];
+    }
+
+    let verdicts = cx.lab.current_verdicts();
+    if let Some(error) = verdicts.and_then(|verdicts| verdicts.report.error.as_ref()) {
+        let label = Some(catalog.get("algorithm.error"));
+        return vec![Row { label, text: catalog.format(error), has_failed: true }];
+    }
+
+    let unstarted = WhatIfReport::default();
+    let report = verdicts.map_or(&unstarted, |verdicts| &verdicts.report);
+    let WhatIfReport { safety, progress, .. } = report;
+    let mut rows = vec![verdict_row("what-if.safety", safety, wording::safety_verdict(safety, catalog), cx)];
+    // Once safety has failed, progress is worth a row only if it fails too.
+    if safety.finding.is_none() || progress.finding.is_some() {
+        rows.push(verdict_row("what-if.progress", progress, wording::progress_verdict(report, catalog), cx));
+    }
+    rows
+}
+
+/// The row for one verdict. `summary` is the text for a search that has ended without a failure.
+fn verdict_row(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'_>) -> Row {
+    if let Some(finding) = &verdict.finding {
+        let mut violations = cx.lab.facts.safety.violations.iter();
+        let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
+        let run = if fails_here { "algorithm.this-run" } else { "algorithm.another-run" };
+        return Row { label: None, text: failure_text(run, finding, cx), has_failed: true };
+    }
+
+    let is_searching =
+        !verdict.is_final && cx.lab.current_verdicts().is_none_or(|verdicts| verdicts.search.is_some());
+    let text = if is_searching {
+        cx.catalog.fill("algorithm.searching", &wording::count_arguments(verdict))
+    } else {
+        summary
+    };
+    Row { label: Some(cx.catalog.get(label)), text, has_failed: false }
+}
+
+/// A failure in plain words. `run` is the catalog key of the words for the run that has it.
+fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> String {
+    let catalog = cx.catalog;
+    let run = String::from(catalog.get(run));
+    let text = match finding.failure.guarantee() {
+        // A guarantee without words of its own falls back to `algorithm.harm`, which names it.
+        Some(guarantee) => {
+            let name = finding.failure.name().map(|name| catalog.format(&name));
+            let harm = catalog.fill(&format!("algorithm.harm-{guarantee}"), &[("name", name.into())]);
+            catalog.fill("algorithm.unsafe", &[("run", run.into()), ("harm", harm.into())])
+        }
+        None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
+    };
+    let has_bug = !cx.lab.facts.injected_bugs.is_empty();
+    if finding.is_baseline && has_bug {
+        catalog.fill("algorithm.baseline", &[("verdict", text.into())])
+    } else {
+        text
+    }
+}
+
+/// Adds the verdicts, with their labels in a column.
+pub fn add_rows(cx: Context<'_>, lines: &mut TextRows) {
+    let rows = rows(cx);
+    let label_width =
+        rows.iter().filter_map(|row| row.label).map(|label| width(label) + 2).max().unwrap_or(0);
+    // `g` plays the first failure, so only that row names the key.
+    let mut must_name_key = cx.lab.failing_run().is_some();
+
+    for row in rows {
+        let style = if row.has_failed { cx.theme.bad } else { cx.theme.text };
+        match row.label {
+            Some(label) => lines.hanging(&pad(label, label_width, ""), &row.text, style),
+            None if must_name_key => {
+                must_name_key = false;
+                let text = cx.catalog.fill("algorithm.shows-it", &[("verdict", row.text.into())]);
+                lines.spans(&with_keys(&text, style, cx.theme));
+            }
+            None => lines.paragraph(&row.text, style),
+        }
+    }
+}
+
+/// What playing the failing run shows, with its length, if there is one.
+pub fn watch_label(cx: Context<'_>) -> Option<String> {
+    let finding = cx.lab.failing_run()?;
+    let is_stuck = finding.failure.guarantee().is_none();
+    let key = if is_stuck { "algorithm.watch-stuck" } else { "algorithm.watch-violation" };
+    Some(cx.catalog.fill(key, &[("count", finding.events.len().into())]))
+}
+
+/// The pane: the verdicts, the key that plays the run, and what the search covers.
+pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
+    let Context { theme, catalog, lab } = cx;
+    if let Err(reason) = lab.check_verdicts_apply() {
+        return lines.paragraph(&catalog.format(&reason), theme.text);
+    }
+
+    add_rows(cx, lines);
+    if let Some(finding) = lab.failing_run() {
+        let values = [("verdict", wording::describe_failure(finding, catalog).into())];
+        lines.paragraph(&catalog.fill("algorithm.in-that-run", &values), theme.text);
+    }
+    for text in notes(cx) {
+        lines.paragraph(&text, theme.dim);
+    }
+}
+
+/// What was and was not tried, and how to ask something else.
+pub fn notes(cx: Context<'_>) -> Vec<String> {
+    let Context { catalog, lab, .. } = cx;
+    let is_unchanged = lab.facts.injected_bugs.is_empty() && lab.session.setup().program.is_none();
+    let mut notes: Vec<String> = Vec::new();
+    if is_unchanged && lab.has_bugs() && lab.failing_run().is_none() {
+        notes.push(catalog.get("algorithm.no-bug-yet").into());
+    }
+
+    if let Some(verdicts) = lab.current_verdicts()
+        && verdicts.report.error.is_none()
+    {
+        let report = &verdicts.report;
+        let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text)), &catalog.comma());
+        let values = [("sizes", join(&report.sizes, ", ").into()), ("untried", untried.into())];
+        notes.push(catalog.fill("algorithm.scope", &values));
+    }
+
+    notes.push(catalog.get("algorithm.search-here").into());
+    notes
+}

@@ -1,0 +1,212 @@
+//! The part of the lab between the lanes and the words: the logs, or the bands of the latest ballots.
+//!
+//! It repeats nothing that the cards show. With the focus, it has all columns, and its entries in full.
+
+use crate::diagram::map::row_card_areas;
+use crate::model::NodeId;
+use crate::tui::lab::context::{Context, record_click, record_pane};
+use crate::tui::lab::layout::TableRows;
+use crate::tui::lab::panes::inspector;
+use crate::tui::lab::panes::{Pane, Target};
+use crate::tui::widgets::frame::has_frames;
+use crate::tui::widgets::hit_map::HitMap;
+use crate::tui::widgets::node_table::{TableAreas, TableView, bands};
+use crate::tui::widgets::paint::{Painter, to_area, to_rect};
+use ratatui::layout::Rect;
+
+/// The rows for the bands of two ballots, and for those of three.
+const BAND_ROWS: TableRows = TableRows { least: 5, wanted: 8 };
+/// The same for bands whose titles stand beside them: three ballots, or two and their overlap.
+const FLAT_BAND_ROWS: TableRows = TableRows { least: 3, wanted: 3 };
+/// The title of a band, its replies and the blank row below them.
+const BAND_PITCH: u16 = 3;
+/// The most ballots for which the table grows.
+const MAX_BANDS: u64 = 8;
+/// So few cards leave room for the titles below the results.
+const MAX_NODES_BESIDE_TITLES: u8 = 3;
+/// The width of the screen from which commitIndex has a column.
+const WIDE: u16 = 100;
+/// The state columns that the bodies of the cards stand for, besides the role.
+const ON_CARDS: [&str; 9] =
+    ["term", "vote", "promise", "accepted", "decided", "applied", "view", "balance", "locked"];
+
+/// The cards above the table.
+pub(crate) struct Cards {
+    /// The screen columns of each card. Empty unless the cards stand in a row.
+    columns: Vec<(NodeId, Rect)>,
+    /// Whether they show the state of their nodes.
+    has_bodies: bool,
+}
+
+impl Cards {
+    /// The cards that have been drawn.
+    pub fn of(hit_map: &HitMap) -> Cards {
+        let mut columns: Vec<_> = hit_map.cards.iter().map(|(node, card)| (*node, to_rect(*card))).collect();
+        let has_bodies = columns.iter().any(|(_, card)| card.height > 1);
+        if columns.windows(2).any(|pair| pair[0].1.y != pair[1].1.y) {
+            columns.clear();
+        }
+        Cards { columns, has_bodies }
+    }
+}
+
+/// The height of the table without its spare row. The least height does not depend on the run.
+pub(crate) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
+    unfocused_rows(has_card_bodies && cx.lab.panes.focus() != Pane::Nodes, cx)
+}
+
+/// The same while nothing is open, when a blank table is left out.
+pub(crate) fn resting_rows(screen: Rect, cx: Context<'_>) -> TableRows {
+    if is_blank(screen, cx) { TableRows::NONE } else { unfocused_rows(true, cx) }
+}
+
+fn unfocused_rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
+    if has_ballots(cx) && has_card_bodies {
+        return band_rows(cx);
+    }
+    let rows = cx.lab.facts.nodes.len() as u16 + 1;
+    TableRows { least: rows, wanted: rows }
+}
+
+/// The bands want a place for each ballot.
+fn band_rows(cx: Context<'_>) -> TableRows {
+    // The titles need the room below the proposers, which is two fifths of the width in a textbook's cluster.
+    let config = &cx.lab.facts.config;
+    let has_room =
+        config.has_separate_roles() && 5 * config.proposers().len() >= 2 * usize::from(config.nodes);
+    let leaves_room = config.nodes <= MAX_NODES_BESIDE_TITLES;
+
+    let grid = &cx.lab.cache.overview.table.grid;
+    let ballots = grid.len.min(MAX_BANDS) as u16;
+    let (usual, for_all) = if has_room || leaves_room {
+        // The row for an overlap is there from the choice on, so that the table does not shrink with each new ballot.
+        (FLAT_BAND_ROWS, ballots + u16::from(!grid.observations.is_empty()))
+    } else {
+        (BAND_ROWS, (BAND_PITCH * ballots).saturating_sub(1))
+    };
+    TableRows { wanted: usual.wanted.max(for_all), ..usual }
+}
+
+/// Whether there is no entry or ballot yet, and nothing else that cards with bodies do not show.
+fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
+    let grid = &cx.lab.cache.overview.table.grid;
+    let has_tiles = grid.columns.iter().any(|column| column.tiles.iter().any(Option::is_some));
+    if has_tiles || grid.len > 0 || !grid.observations.is_empty() {
+        return false;
+    }
+
+    // The commit index and the store follow from the log.
+    let columns = state_columns(&Cards { columns: Vec::new(), has_bodies: true }, screen, cx);
+    has_ballots(cx) || columns.iter().all(|id| matches!(*id, "commit" | "store"))
+}
+
+/// Draws the table. A row more than it needs takes a lost write or a stale read.
+pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Context<'_>) {
+    let lab = cx.lab;
+    let table = &lab.cache.overview.table;
+    let has_focus = lab.panes.focus() == Pane::Nodes;
+    let has_all_rows = usize::from(area.height) > table.rows.len();
+    let marks_selection = !lab.selection.is_hidden && (!cards.has_bodies || !has_all_rows);
+    let columns = state_columns(cards, painter.buffer.area, cx);
+
+    let view = TableView {
+        columns: (!has_focus).then_some(&columns[..]),
+        nodes: (lab.is_inspecting() && !has_all_rows).then(|| inspector::view::nodes(cx)),
+        selected: marks_selection.then_some(lab.selection.node),
+        heading: has_focus.then_some(lab.panes.heading()),
+        ends_at_focus: lab.panes.scroll(Pane::Nodes) > 0,
+        shrinks: !has_focus,
+        explains_itself: true,
+        underlines: !cx.theme.has_backgrounds(),
+        ..TableView::new(table)
+    };
+
+    if let Some(places) = band_places(area, painter.buffer.area, cards, cx) {
+        bands::draw(&view, painter, area, &places);
+    } else {
+        let areas = view.draw(painter, area);
+        record_table_clicks(painter, areas, cx);
+
+        // Above the names, an ellipsis says that the other nodes are left out.
+        let corner = (area.x + 1, area.y);
+        if view.nodes.is_some_and(|nodes| nodes.len() < table.rows.len())
+            && painter.buffer[corner].symbol() == " "
+        {
+            painter.put(area, corner, cx.theme.glyphs.more, cx.theme.dim);
+        }
+    }
+    record_pane(painter, area, Pane::Nodes, table.grid.len as usize);
+}
+
+/// The heading of each acceptor's column, if the table is drawn as bands below the cards.
+pub(crate) fn acceptor_headings(
+    area: Rect,
+    screen: Rect,
+    cards: &Cards,
+    cx: Context<'_>,
+) -> Vec<(NodeId, Rect)> {
+    let places = band_places(area, screen, cards, cx).filter(|places| places.is_below_cards);
+    let mut columns = places.map_or(Vec::new(), |places| places.cells);
+    columns.retain(|(node, _)| cx.lab.facts.config.acceptors().contains(*node));
+    columns
+}
+
+/// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
+pub(crate) fn has_last_line(cx: Context<'_>) -> bool {
+    let observations = &cx.lab.cache.overview.table.grid.observations;
+    !has_ballots(cx) || observations.iter().any(|observation| observation.nodes.is_empty())
+}
+
+/// Whether the protocol has ballots for a single value, and no log.
+fn has_ballots(cx: Context<'_>) -> bool {
+    cx.lab.facts.profile.liveness.is_single_decree
+}
+
+/// Where each node's reply goes, if the table is drawn as bands.
+fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Option<bands::Places> {
+    if !has_ballots(cx) || !cards.has_bodies || cx.lab.panes.focus() == Pane::Nodes {
+        return None;
+    }
+
+    let is_below_cards = !cards.columns.is_empty();
+    let cells: Vec<(NodeId, Rect)> = if is_below_cards {
+        cards.columns.clone()
+    } else {
+        let card_areas = row_card_areas(to_area(area), cx.lab.facts.nodes.len(), 1);
+        cx.lab.facts.config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
+    };
+    // Without a frame, a blank row keeps the bands apart from the words.
+    let prefers_blank_rows = !has_frames(screen);
+    Some(bands::Places { cells, is_below_cards, prefers_blank_rows }).filter(bands::Places::are_wide_enough)
+}
+
+/// The ids of the state columns that say what no card does.
+fn state_columns(cards: &Cards, screen: Rect, cx: Context<'_>) -> Vec<&'static str> {
+    let all = cx.lab.cache.overview.table.columns.iter().map(|column| column.id);
+    // Where no majority decides on a log, the data itself is the point, and is on the cards.
+    let is_store_on_cards = !cx.lab.facts.decides_by_majority();
+
+    let shown = all.filter(|id| match *id {
+        "timeout" | "next" | "match" | "number" => false,
+        "role" => !cards.has_bodies && cards.columns.is_empty(),
+        "store" if is_store_on_cards => !cards.has_bodies,
+        "commit" | "store" => screen.width >= WIDE,
+        id => !cards.has_bodies || !ON_CARDS.contains(&id),
+    });
+    shown.collect()
+}
+
+/// A click on the table selects a node or a heading, or asks about a log entry.
+fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: Context<'_>) {
+    for (node, area) in areas.rows {
+        record_click(painter, area, Pane::InFlight, Some(Target::Node(node)));
+    }
+    for (index, area) in areas.headings {
+        record_click(painter, area, Pane::Nodes, Some(Target::Heading(index)));
+    }
+    if cx.lab.facts.profile.log_field.is_some() {
+        for (node, index, area) in areas.tiles {
+            record_click(painter, area, Pane::Nodes, Some(Target::Entry(node, index)));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! Keeps the lab's [trail](crate::diagram::trail) up to date.
+
+use super::map;
+use crate::diagram::trail::shown::Viewpoint;
+use crate::diagram::trail::{Trail, has_foreground};
+use crate::explain::step::{Impact, belongs_to_heartbeat};
+use crate::model::Facts;
+use crate::protocol::classify;
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
+use crate::tui::lab::Lab;
+use crate::tui::lab::cache::{ShownTrail, map_show};
+use std::sync::Arc;
+
+/// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
+pub(crate) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
+    let marked = marked_step.and_then(|step| history.moment_at(history.branch_of(end), step));
+    let trail = Trail::after(history, 0).including(Vec::from_iter(marked));
+    // A story's picture has no messages in flight, but the user may play on after it.
+    trail.showing_at_least(history.depth(end) as usize).watched_after(history.depth(end))
+}
+
+/// The numbers of the heartbeats in flight and of the replies to them, unless no other message can arrive.
+pub(crate) fn background_messages(history: &History, facts: &Facts) -> Vec<u64> {
+    let timeline = Timeline::of(history);
+    if !has_foreground(facts, &timeline) {
+        return Vec::new();
+    }
+
+    let heartbeats = facts.messages.iter().filter(|flight| belongs_to_heartbeat(&*flight.message, &timeline));
+    heartbeats.map(|flight| flight.message.id().0).collect()
+}
+
+impl Lab {
+    /// Forgets the trail of the previous run.
+    pub(crate) fn reset_trail(&mut self) {
+        let history = self.session.history();
+        self.trail = match self.story_of_run() {
+            Some(story) => story_trail(history, story.end(), story.marked_step),
+            None => Trail::of_lab(history, 0).watched_after(0),
+        };
+        self.cache.trail = ShownTrail::default();
+    }
+
+    /// Brings the trail to the current step. The rest of the cache must be there already.
+    pub(crate) fn update_trail(&mut self) {
+        let history = self.session.history();
+        let moment = history.cursor();
+        let recent_after = history.depth(self.cache.narration.from);
+
+        // In a story or beside another run, a denied vote may be the very point.
+        let hides_denials = self.session.twin().is_none() && self.story_of_run().is_none();
+        if self.trail.hide_denials(hides_denials, history) {
+            self.cache.trail.rows.clear();
+            self.cache.trail.folded.clear();
+        }
+
+        self.trail.lead_with(self.leading_steps());
+        let others = std::mem::take(&mut self.cache.narration.other_descriptions);
+        self.trail.find_results(history, others.iter().chain(self.cache.narration.description()));
+        let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };
+        self.cache.trail.rows = self.trail.last_rows(view, &self.cache.trail.rows);
+        self.cache.trail.folded = self.trail.folded_attempts(view, &self.cache.trail.folded);
+        self.cache.trail.recent_after = recent_after;
+        self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
+        self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
+        self.cache.trail.background = background_messages(history, &self.facts);
+        self.cache.trail.least_height = map::least_lane_rows(self);
+    }
+
+    /// The steps whose messages are drawn because the words lead with them.
+    fn leading_steps(&self) -> Vec<u64> {
+        // Beside another run, a heartbeat that only this side draws would pass for a difference.
+        if self.session.twin().is_some() {
+            return Vec::new();
+        }
+        let Some(lead) = self.cache.narration.description() else { return Vec::new() };
+
+        // Denials that change nothing appear together, or a rival candidate would seem to have had none.
+        let timeline = Timeline::of(self.session.history());
+        let is_denial =
+            |step: &u64| timeline.message(*step).is_some_and(|reply| classify::is_denied_vote(&**reply));
+        let is_idle_denial = is_denial(&lead.step.number) && lead.effect != Impact::Change;
+        match self.shown_explanation() {
+            Some(words) if is_idle_denial => (words.first_step..=self.facts.step).filter(is_denial).collect(),
+            _ => vec![lead.step.number],
+        }
+    }
+
+    /// Marks rival candidates in an overview that has just been computed.
+    pub(crate) fn mark_rivals(&mut self) {
+        let history = self.session.history();
+        self.trail.follow(history, history.cursor());
+        self.trail.elections.mark_overview(Arc::make_mut(&mut self.cache.overview), self.facts.step);
+    }
+}

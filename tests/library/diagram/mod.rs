@@ -1,0 +1,4 @@
+//! What a diagram shows, and where.
+
+pub mod contents;
+pub mod placement;

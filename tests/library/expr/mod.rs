@@ -1,0 +1,4 @@
+//! Expressions over facts.
+
+pub mod expression_limits;
+pub mod expressions;

@@ -1,0 +1,6 @@
+//! The shared types: values, data structures and the check of linearizability.
+
+pub mod data_structures;
+pub mod linearizability;
+pub mod lookalikes;
+pub mod values;
