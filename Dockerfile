@@ -1,7 +1,8 @@
 # docker build -t synod .
-# docker run -it --rm -e TERM -e COLORTERM -v synod-state:/state -v "${PWD}:/work" synod
+# docker run -it --rm --user "$(id -u):$(id -g)" -e TERM -e COLORTERM -e SYNOD_STATE_DIR=.synod -v "$PWD:/work" synod
 #
-# The volume keeps your progress and settings. The current directory is there for scripts, lessons and your own server.
+# The current directory is there for scripts, lessons and your own server, and its folder .synod keeps your progress.
+# To keep the progress in a volume instead, run as root with `-v synod-state:/state` and without SYNOD_STATE_DIR.
 FROM rust:1-slim-bookworm AS build
 WORKDIR /synod
 COPY . .

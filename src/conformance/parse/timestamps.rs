@@ -1,4 +1,7 @@
 //! Converts the times in a trace to milliseconds, whether they are numbers in any unit or dates as text.
+//!
+//! A time without a date may start over. A step back by more than 24 minutes, or by more than one minute if the time has
+//! no hours, is read as the end of a pause.
 
 use crate::util::dates::{self, EPOCH};
 use jiff::civil::Date;

@@ -1,6 +1,9 @@
 //! Looks for evidence against reading a column that is only called `time` as the ends of the calls.
 //!
 //! Beside a duration, such a column is read as the start. But a logger stamps its line when the call has ended.
+//!
+//! The stamps count only as starts if, as ends, they make a client overlap its own next call; if the rows are sorted by
+//! stamp plus duration and not by stamp; or if only as ends, a read would return a value before any write of it began.
 
 use super::times::Span;
 
