@@ -86,8 +86,8 @@ pub(super) fn compare(
 
 /// Lets synod's leader commit in a step in which it would not, because some implementations commit in a separate loop.
 ///
-/// Such a loop shows as a step with an unknown input (an `Event::SpontaneousStep`), or as a commit index that rises unexpectedly.
-/// The reasons that this adds to `out` tell the liveness monitor that a commit was due.
+/// Such a loop shows as a step with an unknown input (an `Event::SpontaneousStep`), or as a commit index that rises
+/// unexpectedly. The reasons that this adds to `out` tell the liveness monitor that a commit was due.
 fn commit_late(event: &Event, state: Option<&RecordedState>, leader: &mut Raft, out: &mut Out) {
     if matches!(event, Event::SpontaneousStep(_)) {
         if let Some(match_index) = state.and_then(RecordedState::match_index) {

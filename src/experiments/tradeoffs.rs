@@ -2,7 +2,8 @@
 //!
 //! A [`Question`] is a file in `assets/tradeoffs`. It describes an [`Experiment`]: two [`Design`]s and a list of
 //! [`Fault`]s. Each design gets a [`Run`] of its own, because clients react to what their cluster does. A finished run
-//! leaves an ordinary session for the lab, and a [`FinishedRun`] from which the [`Figures`] and all sentences are computed.
+//! leaves an ordinary session for the lab, and a [`FinishedRun`] from which the [`Figures`] and all sentences are
+//! computed.
 //!
 //! All times are simulated milliseconds. There is no model of CPU, disks or bandwidth, so there is no throughput.
 //!

@@ -20,6 +20,11 @@
 //! All of this is written as `async` functions that pause before every step ([`tasks`]). No runtime is involved:
 //! [`WhatIf::advance`] polls them. So the work can be done in slices of any size with the same result, and many runs
 //! advance together, which keeps an external server busy.
+//!
+//! [`harm`]: crate::search::recovery::harm
+//! [`recovery`]: crate::search::recovery
+//! [`run`]: crate::search::recovery::run
+//! [`transfers`]: crate::search::recovery::transfers
 
 use crate::catalog::Setup;
 use crate::model::{Config, Diagnostic, Profile, UiText, Violation};

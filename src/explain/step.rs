@@ -1,8 +1,9 @@
 //! Describes what a step did. Every view takes its text from here, so that all views agree.
 //!
-//! An [`StepDescription`] lists what happened in a step as [`Statement`]s, each with its outcome, its cause and its [`Weight`].
-//! The history, the sequence diagram, `synod play` and exported pages render those. An [`Explanation`] picks at most
-//! three sentences from the accounts of a step or a phase, and `answer` words a statement as the answer to a question.
+//! A [`StepDescription`] lists what happened in a step as [`Statement`]s, each with its outcome, its cause and its
+//! [`Weight`]. The history, the sequence diagram, `synod play` and exported pages render those. An [`Explanation`]
+//! picks at most three sentences from the descriptions of a step or a phase, and `answer` words a statement as the
+//! answer to a question.
 //!
 //! A *wording* is the group of catalog entries about a rule or an event; see [`crate::i18n`]. A rule's usual wording is
 //! general enough to be true whenever a node applies the rule, even after the node has lost its disk. Each protocol has
@@ -67,7 +68,7 @@ pub(crate) struct Chosen {
 }
 
 impl StepDescription {
-    /// The account of a step of a run. An [`StepDescriber`] provides the scene of any step in a history.
+    /// The description of a step of a run. A [`StepDescriber`] provides the context of any step in a history.
     pub fn of(context: &StepContext<'_>) -> StepDescription {
         let mut description = StepDescription::without_run(context.step);
         (Narrator::of(context.cluster.profile()).add_context)(&mut description, context);
@@ -79,7 +80,7 @@ impl StepDescription {
         description
     }
 
-    /// The account of a step that has been tried on a copy of the present cluster, which is now `after`.
+    /// The description of a step that has been tried on a copy of the present cluster, which is now `after`.
     pub fn of_preview(history: &History, step: &Step, after: &dyn Simulation) -> StepDescription {
         let earlier = history.cluster().safety();
         StepDescription::of(&StepContext {
@@ -91,8 +92,8 @@ impl StepDescription {
         })
     }
 
-    /// The account as far as the step alone shows it. Its causes may cite a check that a bug has removed, so it is only
-    /// for the public functions that are not given the run.
+    /// The description as far as the step alone shows it. Its causes may cite a check that a bug has removed, so it is
+    /// only for the public functions that are not given the run.
     pub fn without_run(step: &Step) -> StepDescription {
         let mut description = StepDescription {
             step: step.clone(),
@@ -283,7 +284,8 @@ impl StepDescription {
         }
     }
 
-    /// Whether the protocol is single-decree Paxos. There, a reply names the chosen value, which need not be the client's.
+    /// Whether the protocol is single-decree Paxos. There, a reply names the chosen value, which need not be the
+    /// client's.
     fn decides_one_value(&self) -> bool {
         self.step.before_and_after.as_ref().is_some_and(|(_, after)| after.profile.liveness.is_single_decree)
     }
@@ -372,7 +374,7 @@ impl StepDescription {
         }
     }
 
-    /// Marks the actions that follow these rules as minor, so that only the full account mentions them.
+    /// Marks the actions that follow these rules as minor, so that only the full description mentions them.
     fn mark_minor(&mut self, rules: &[&Rule]) {
         for action in self.actions.iter_mut().filter(|action| action.follows_any(rules)) {
             action.is_minor = true;
@@ -385,7 +387,7 @@ impl StepDescription {
     }
 }
 
-/// The weight of the most important rule of a step. Unlike an account, it takes no wording, so it suits a whole run.
+/// The weight of the most important rule of a step. Unlike a description, it takes no wording, so it suits a whole run.
 pub(crate) fn weight_of_rules(step: &Step) -> Weight {
     let Some((before, after)) = &step.before_and_after else { return Weight::Ignored };
     let narrator = Narrator::of(after.profile);

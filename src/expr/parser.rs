@@ -385,7 +385,7 @@ impl<'t> Parser<'t> {
         let node_fields = names_of(fact_table::node(self.profile));
         if error.suggestion.is_none() && fact_table::field_named(name, &node_fields).is_some() {
             return Diagnostic {
-                suggestion: Some(format!("n1.{name}")),
+                suggestion: Some(format!("n1.{name}").into()),
                 ..Diagnostic::about_word("error.fact", name)
             };
         }
@@ -608,7 +608,7 @@ fn error_at(token: Token<'_>, key: &'static str) -> Diagnostic {
         _ => None,
     };
     Diagnostic {
-        suggestion: keyword.map(String::from),
+        suggestion: keyword.map(Box::from),
         ..Diagnostic::about_word(key, token.text).at_column(token.at)
     }
 }

@@ -157,7 +157,8 @@ impl MessageCatalog {
         self.find(key).is_some()
     }
 
-    /// Every key with its entry, in alphabetical order. The parts of a wording that are not empty at this level of detail follow it.
+    /// Every key with its entry, in alphabetical order. The parts of a wording that are not empty at this level of
+    /// detail follow it.
     pub fn all(&self) -> impl Iterator<Item = (String, &str)> {
         let mut texts = Vec::new();
         for (section_name, section) in BTreeMap::from_iter(&self.sections) {

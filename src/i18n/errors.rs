@@ -13,7 +13,7 @@ impl MessageCatalog {
         let mut text = self.format(&error.message);
 
         if let Some(suggestion) = &error.suggestion {
-            text.push_str(&self.fill("error.nearest", &[("right", suggestion.clone().into())]));
+            text.push_str(&self.fill("error.nearest", &[("right", suggestion.to_string().into())]));
         }
         if let Some(valid_words) = arguments::find(&error.message.arguments, "all") {
             text.push_str(&self.fill("error.can-be", &[("right", valid_words.clone())]));

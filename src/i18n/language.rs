@@ -75,7 +75,8 @@ fn intern_lesson_only(code: &str) -> Option<usize> {
     Some(codes.len() - 1)
 }
 
-/// A language, together with the level of detail that `--words` selects, and with whether its texts are for a touch screen.
+/// A language, together with the level of detail that `--words` selects, and with whether its texts are for a touch
+/// screen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Language {
     /// An index into `CODES`; higher ones are languages that only lessons use.

@@ -1,7 +1,7 @@
 //! How a catalog reads on a touch screen, which has buttons in place of keys and no command line.
 //!
-//! An entry with the suffix `-touch` replaces the one without it. In all entries, backticks remain only around keys, which
-//! the screen replaces with its buttons. Arguments are filled in later, so what a user has typed stays as it is.
+//! An entry with the suffix `-touch` replaces the one without it. In all entries, backticks remain only around keys,
+//! which the screen replaces with its buttons. Arguments are filled in later, so what a user has typed stays as it is.
 
 use super::MessageCatalog;
 use super::wording::Entry;

@@ -17,7 +17,7 @@ pub(crate) enum BrokenAssumption {
 }
 
 impl BrokenAssumption {
-    /// The lapse that an event is. Fixing a bug shows that one was injected before.
+    /// The broken assumption that an event is. Fixing a bug shows that one was injected before.
     pub(crate) fn of(event: &Event) -> Option<BrokenAssumption> {
         match event {
             Event::InjectBug(_) | Event::FixBug(_) => Some(BrokenAssumption::NonstandardNodes),
@@ -29,12 +29,13 @@ impl BrokenAssumption {
 }
 
 impl Facts {
-    /// Whether the run has had no [`BrokenAssumption`] and no violation, so that the protocol's guarantees can be relied on.
+    /// Whether the run has had no [`BrokenAssumption`] and no violation, so that the protocol's guarantees can be
+    /// relied on.
     pub(crate) fn assumptions_hold(&self) -> bool {
         self.broken_assumption().is_none() && self.safety.violations.is_empty()
     }
 
-    /// A bug that is injected now, or else the first lapse of the run. A secret setup may have any bug.
+    /// A bug that is injected now, or else the first broken assumption of the run. A secret setup may have any bug.
     pub(crate) fn broken_assumption(&self) -> Option<BrokenAssumption> {
         let may_have_bug = self.config.hides_bugs || !self.injected_bugs.is_empty();
         if may_have_bug { Some(BrokenAssumption::NonstandardNodes) } else { self.safety.lapse }

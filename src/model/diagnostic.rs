@@ -15,7 +15,7 @@ pub struct Diagnostic {
     /// The column of the error, from 1, if known.
     pub column: Option<usize>,
     /// The suggested correction, if there is one.
-    pub suggestion: Option<String>,
+    pub suggestion: Option<Box<str>>,
 }
 
 impl Diagnostic {
@@ -79,7 +79,7 @@ impl Diagnostic {
         input: &str,
         candidates: impl IntoIterator<Item = &'a str>,
     ) -> Diagnostic {
-        self.suggestion = crate::util::text::nearest(input, candidates).map(String::from);
+        self.suggestion = crate::util::text::nearest(input, candidates).map(Box::from);
         self
     }
 

@@ -387,7 +387,7 @@ impl QuorumProgress {
     pub fn new(key: &'static str, agreed: usize, needed: usize) -> QuorumProgress {
         QuorumProgress {
             text_key: key,
-            quorums: vec![QuorumCount { agreed: agreed, needed, asked: needed, in_flight: 0 }],
+            quorums: vec![QuorumCount { agreed, needed, asked: needed, in_flight: 0 }],
         }
     }
 

@@ -4,11 +4,11 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Risk {
     /// A term may get two leaders.
-    Elections,
+    TwoLeaders,
     /// Logs may diverge, or lose a committed entry.
-    Logs,
+    DivergingLogs,
     /// The cluster may stop making progress.
-    Progress,
+    NoProgress,
     /// The step only departs from the paper.
     Nothing,
 }
@@ -17,15 +17,15 @@ impl Risk {
     /// The catalog key of the sentence that explains it.
     pub(crate) fn key(self) -> &'static str {
         match self {
-            Risk::Elections => "spec.risk-elections",
-            Risk::Logs => "spec.risk-logs",
-            Risk::Progress => "spec.risk-progress",
+            Risk::TwoLeaders => "spec.risk-elections",
+            Risk::DivergingLogs => "spec.risk-logs",
+            Risk::NoProgress => "spec.risk-progress",
             Risk::Nothing => "spec.risk-none",
         }
     }
 
     /// Whether a guarantee is at risk.
     pub(crate) fn is_unsafe(self) -> bool {
-        matches!(self, Risk::Elections | Risk::Logs)
+        matches!(self, Risk::TwoLeaders | Risk::DivergingLogs)
     }
 }

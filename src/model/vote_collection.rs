@@ -1,11 +1,12 @@
 //! Votes in progress: who has agreed, whose reply is in flight, and how many votes are needed.
 //!
-//! A poll describes the whole cluster, not what one node knows. An acceptor's vote counts when it is cast,
+//! A vote collection describes the whole cluster, not what one node knows. An acceptor's vote counts when it is cast,
 //! because a value is chosen at that step and not when the reply arrives.
 //!
-//! A [`VoteCollection`] is any attempt to collect a quorum: an election, a round of promises, or the replication of an entry.
-//! The screen draws it as a meter with one [`VoteStatus`] for each node. If n1 campaigns, for example, its own answer
-//! is `Yes`, that of n2 is `Coming` while its vote is in flight, and that of n3 is `Lost` if its link is cut.
+//! A [`VoteCollection`] is any attempt to collect a quorum: an election, a round of promises, or the replication of an
+//! entry. The screen draws it as a meter with one [`VoteStatus`] for each node. If n1 campaigns, for example, its own
+//! answer is `Yes`, that of n2 is `YesInFlight` while its vote is in flight, and that of n3 is `Lost` if its link is
+//! cut.
 
 use super::{AnyInFlight, Datum, Facts, MAX_NODES, MessageKind, NodeFacts, NodeId, NodeSet, UiText};
 
@@ -124,8 +125,8 @@ impl Facts {
     ///
     /// 1. The node that votes, and the node that asks for its vote.
     /// 2. Whether the vote already counts, and whether the voter has refused or will.
-    /// 3. The type of a positive reply, and a predicate that selects those of this poll.
-    /// 4. The type of the request, and a predicate that selects those of this poll.
+    /// 3. The type of a positive reply, and a predicate that selects those of this vote collection.
+    /// 4. The type of the request, and a predicate that selects those of this vote collection.
     pub fn vote_status(
         &self,
         (voter, requester): (NodeId, NodeId),

@@ -98,8 +98,8 @@ pub(crate) fn is_denied_vote(message: &dyn AnyEnvelope) -> bool {
     *message.kind() == VOTE_REPLY && is_rejection(message)
 }
 
-/// Whether a label should leave out a message's term. A reply to a PreVote has its voter's term, which is not the one that
-/// the round is about.
+/// Whether a label should leave out a message's term. A reply to a PreVote has its voter's term, which is not the one
+/// that the round is about.
 pub(crate) fn has_misleading_term(message: &dyn AnyEnvelope) -> bool {
     *message.kind() == PREVOTE_REPLY
 }
@@ -219,8 +219,8 @@ impl DecidingFields {
     }
 }
 
-/// Says that a node is preparing or leading with a ballot, if `field` is its proposer and has this `value`. Returns `None`
-/// for a proposer of single-decree Paxos that is past phase 1, because its proposal describes it better.
+/// Says that a node is preparing or leading with a ballot, if `field` is its proposer and has this `value`. Returns
+/// `None` for a proposer of single-decree Paxos that is past phase 1, because its proposal describes it better.
 pub(crate) fn proposer_phase(node: &NodeFacts, field: &Field, value: &Datum) -> Option<UiText> {
     if !is_proposer(field) {
         return None;

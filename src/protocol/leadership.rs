@@ -2,7 +2,7 @@
 
 use crate::model::{MessageKind, Rule};
 
-/// How a protocol's leaders come into office, and show that they hold it.
+/// How a protocol's nodes become leader, and show that they lead.
 pub(super) struct Leadership {
     /// The messages that only a leader sends, and after which a follower waits for a whole timeout again.
     pub leader_messages: &'static [&'static MessageKind],

@@ -3,8 +3,8 @@
 //! A crash erases what a node has executed, and a lost disk even erases its log, but clients have already seen the
 //! results. So the check covers everything that was ever executed, not only what the nodes hold now.
 //!
-//! A [`ViolationValues`] holds the named values that the text of a violation quotes: here the two nodes, the index (`place`),
-//! and their commands (`one` and `two`).
+//! A [`ViolationValues`] holds the named values that the text of a violation quotes: here the two nodes, the index
+//! (`place`), and their commands (`one` and `two`).
 
 use crate::model::safety::sorted;
 use crate::model::{Datum, NodeId, NodeSet, RenamingHasher, SafetyRecord, SharedMap, ViolationValues};

@@ -20,7 +20,7 @@ impl Session {
             if let Some(position) = word.strip_prefix(['p', 'P']).and_then(parse_number) {
                 let mut proposers = (1..).zip(self.setup.config.proposers().iter());
                 error.suggestion =
-                    proposers.find(|(nth, _)| *nth == position).map(|(_, node)| node.to_string());
+                    proposers.find(|(nth, _)| *nth == position).map(|(_, node)| node.to_string().into());
             }
         }
         if !error.is(ErrorKind::UnknownVerb) {
@@ -31,7 +31,7 @@ impl Session {
         if let Some(guess) = self.guess_command(typed)
             && self.parse(&guess).is_ok()
         {
-            error.suggestion = Some(guess);
+            error.suggestion = Some(guess.into());
             // With a definite hint, the list of all commands and their syntax would only distract.
             error.message.arguments.retain(|(name, _)| !["all", "syntax"].contains(name));
         }

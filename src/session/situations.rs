@@ -48,7 +48,8 @@ static WITH_SEPARATE_ROLES: [Situation; 2] = [
     situation!("adopted-value-separate", is_classic: false),
 ];
 
-/// The situations in which a timer bug prevents an election. Each is named after its bug, and has no title or description.
+/// The situations in which a timer bug prevents an election. Each is named after its bug, and has no title or
+/// description.
 static OF_TIMER_BUGS: [Situation; 2] =
     [situation!("refusal-resets-timer", is_classic: false), situation!("old-heartbeat", is_classic: false)];
 

@@ -49,8 +49,8 @@ pub(crate) fn escape_markup(text: &str) -> String {
     text.replace('"', "&quot;").replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
 }
 
-/// Escapes the [unsafe](is_control_or_bidi) characters that a JSON serializer leaves as they are. They can occur only inside
-/// strings, so the value stays the same.
+/// Escapes the [unsafe](is_control_or_bidi) characters that a JSON serializer leaves as they are. They can occur only
+/// inside strings, so the value stays the same.
 pub(crate) fn escape_controls_in_json(text: &str) -> Cow<'_, str> {
     escape_where(text, |ch| ch >= ' ' && is_control_or_bidi(ch), |ch| format!("\\u{:04x}", u32::from(ch)))
 }

@@ -68,7 +68,8 @@ pub fn synod_command(state: &Path, folder: &Path) -> Command {
     command
 }
 
-/// Whether a compiler or an interpreter works. macOS and Windows have stand-ins for some, which only offer to install them.
+/// Whether a compiler or an interpreter works. macOS and Windows have stand-ins for some, which only offer to install
+/// them.
 pub fn is_installed(program: &str) -> bool {
     let argument = if program == "go" { "version" } else { "--version" };
     let is_installed =

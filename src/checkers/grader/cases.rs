@@ -298,7 +298,8 @@ fn group_name(observed: &ObservedStep<'_>) -> String {
     parts.join(" ")
 }
 
-/// Why the server's step is wrong, if it is. The simulator blames such a step on the placeholder bug `RECORDED_VIOLATION`.
+/// Why the server's step is wrong, if it is. The simulator blames such a step on the placeholder bug
+/// `RECORDED_VIOLATION`.
 pub(crate) fn violation(step: &Step) -> Option<&Reason> {
     step.reasons.iter().find(|reason| reason.bug == Some(&RECORDED_VIOLATION))
 }

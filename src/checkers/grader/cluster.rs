@@ -1,4 +1,5 @@
-//! The last level: the server runs every node of a cluster, and [`what_if`](crate::experiments::what_if) looks for a failure.
+//! The last level: the server runs every node of a cluster, and [`what_if`](crate::experiments::what_if) looks for a
+//! failure.
 //!
 //! The cases of the earlier levels come from runs of synod's own nodes. Here the states and messages come from the
 //! server's earlier steps, so each step is checked against the rules again.

@@ -70,9 +70,9 @@ impl WrongSteps {
     fn may_cause(&self, violation: &Violation) -> bool {
         let Some(mistake) = self.first.mistake() else { return true };
         match mistake.risk {
-            Risk::Elections => true,
-            Risk::Logs => !is_about_elections(violation.guarantee),
-            Risk::Progress | Risk::Nothing => false,
+            Risk::TwoLeaders => true,
+            Risk::DivergingLogs => !is_about_elections(violation.guarantee),
+            Risk::NoProgress | Risk::Nothing => false,
         }
     }
 }

@@ -1,4 +1,5 @@
-//! A [mission](crate::teaching::lesson::mission) in plain text. Script commands and a few words take the place of the lab's keys.
+//! A [mission](crate::teaching::lesson::mission) in plain text. Script commands and a few words take the place of the
+//! lab's keys.
 
 use super::{Flow, Hint, PlainLesson};
 use crate::cli::report::Failure;

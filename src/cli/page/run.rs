@@ -42,7 +42,7 @@ struct Slide {
     /// The paragraphs of the caption.
     remarks: Vec<String>,
     lines: Vec<String>,
-    /// The accounts of the events that the lines caused.
+    /// The descriptions of the events that the lines caused.
     steps: Vec<StepDescription>,
     /// What the lab says about those events together.
     explanation: Option<Explanation>,

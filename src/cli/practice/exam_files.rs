@@ -1,4 +1,5 @@
-//! Where an exam and its answer key are written. They never share a file, so that handing out the exam gives nothing away.
+//! Where an exam and its answer key are written. They never share a file, so that handing out the exam gives nothing
+//! away.
 
 use super::sheet::{self, Exam, Part, Sheet};
 use crate::cli::args::PracticeArguments;

@@ -1,7 +1,7 @@
 //! The report of `synod what-if` as JSON.
 //!
-//! The search asks two questions, about safety and about progress, and each has a `SearchResult`. A `FailingRun` is a run that
-//! fails. It is a *baseline* failure if the unchanged protocol has it too.
+//! The search asks two questions, about safety and about progress, and each has a `SearchResult`. A `FailingRun` is a
+//! run that fails. It is a *baseline* failure if the unchanged protocol has it too.
 
 use crate::catalog::Setup;
 use crate::experiments::what_if::story::AnnotatedRun;

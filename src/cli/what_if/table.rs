@@ -4,9 +4,9 @@
 //! an ordinary sequence diagram, except that the step in which the change first makes a difference is marked, and that a
 //! server's step is contrasted with what the unchanged node would do.
 //!
-//! The `FailingRun` is the failing run. Its `AnnotatedRun` has a *scene* for each step, with what a server did and how that
-//! differs from the unchanged node. A *span* is the range of steps that one row covers. A *helper invariant* is one
-//! that the proof of the unchanged protocol uses, so violating it need not do harm.
+//! The `FailingRun` is the failing run. Its `AnnotatedRun` has a *scene* for each step, with what a server did and how
+//! that differs from the unchanged node. A *span* is the range of steps that one row covers. A *helper invariant* is
+//! one that the proof of the unchanged protocol uses, so violating it need not do harm.
 
 use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{Outline, Span};

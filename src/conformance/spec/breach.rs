@@ -83,7 +83,7 @@ impl Breach {
 
     /// Marks work that is left undone.
     pub(crate) fn stalling(mut self) -> Breach {
-        self.0.risk = Risk::Progress;
+        self.0.risk = Risk::NoProgress;
         self
     }
 

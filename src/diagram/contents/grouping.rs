@@ -48,7 +48,7 @@ impl Hash for Contents<'_> {
     }
 }
 
-/// The likeness of each message. Replies share one arrowhead, so those of a row also have the same `fate`.
+/// The grouping key of each message. Replies share one arrowhead, so those of a row also have the same `fate`.
 pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fate)]) -> Vec<GroupingKey> {
     let mut oldest_first: Vec<usize> = (0..messages.len()).collect();
     oldest_first.sort_by_key(|index| messages[*index].0.id);

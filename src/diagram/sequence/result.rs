@@ -1,7 +1,7 @@
-//! The result column of a sequence diagram: the account of a step in one line, with a clause for each action.
+//! The result column of a sequence diagram: the description of a step in one line, with a clause for each action.
 //!
-//! An [`StepDescription`] lists what a node did in one step, as *statements* such as "n2 grants its vote". This module joins
-//! them, and adds whether the step has chosen a value or violated a guarantee.
+//! A [`StepDescription`] lists what a node did in one step, as *statements* such as "n2 grants its vote". This module
+//! joins them, and adds whether the step has chosen a value or violated a guarantee.
 
 use super::outline::Span;
 use crate::explain::step::event;
@@ -88,7 +88,7 @@ fn describe_actions(description: &StepDescription, form: Form, catalog: &Message
         clauses.push(Sentence::clause_of(replies, Weight::Success));
     }
 
-    // An account has at least one statement.
+    // A description has at least one statement.
     let mut line = Line::new(&clauses[0], catalog);
     if clauses.len() <= LEADING_CLAUSES + TRAILING_CLAUSES {
         line.push_all(&clauses[1..]);

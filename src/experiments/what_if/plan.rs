@@ -85,7 +85,8 @@ struct Scenario {
 #[derive(Clone, Copy, PartialEq)]
 struct Size {
     nodes: u8,
-    /// How many of the nodes are members at first, if the members can change, or are acceptors, if the roles are separate.
+    /// How many of the nodes are members at first, if the members can change, or are acceptors, if the roles are
+    /// separate.
     members: Option<u8>,
     weight: usize,
 }

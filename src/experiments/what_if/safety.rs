@@ -6,7 +6,8 @@
 //!
 //! Three kinds of violations are treated differently:
 //!
-//! - A *baseline* violation also happens without the change. It is reported, but the search keeps looking for a better one.
+//! - A *baseline* violation also happens without the change. It is reported, but the search keeps looking for a better
+//!   one.
 //! - A *stray* violation was found by the test of progress, which runs at the same time and hands it over.
 //! - The violation of a *helper* invariant harms no client. It is only noted in the report.
 

@@ -1,7 +1,7 @@
 //! The *shape* of a state: what remains if nodes have no order, and terms and ballots count only by their rank.
 //!
-//! For example, logs with the terms `1 3`, `1` and `1 3` have the same shape as `2`, `2 7` and `2 7`. States with the same
-//! shape have much the same futures, so the [corpus](super::corpus) keeps one run for each shape.
+//! For example, logs with the terms `1 3`, `1` and `1 3` have the same shape as `2`, `2 7` and `2 7`. States with the
+//! same shape have much the same futures, so the [corpus](super::corpus) keeps one run for each shape.
 //!
 //! The [`Warnings`] of a run, which are signs that a violation is near, and the amount that it has committed are part
 //! of its shape too.

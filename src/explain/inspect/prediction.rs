@@ -10,7 +10,7 @@ use crate::sim::{Refusal, Simulation, Step};
 /// The result of delivering a message now.
 #[derive(Clone, Debug)]
 pub struct Prediction {
-    /// The account of the delivery, or why the message cannot arrive.
+    /// The description of the delivery, or why the message cannot arrive.
     result: Result<Box<StepDescription>, UiText>,
     /// The milliseconds until the message is due, if its link is slow.
     delay_ms: Option<u64>,

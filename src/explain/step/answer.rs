@@ -2,8 +2,8 @@
 //!
 //! A rule is worth a question if the catalog has one in `rule.asked.<protocol>`. The answer is the statement's cause in
 //! the past tense, from `rule.because.<protocol>`, so that it stays true however the run continues. If a narrator has
-//! found a cause that has no such entry, the answer names the step and quotes its account. An answer therefore never
-//! gives another cause than the account does.
+//! found a cause that has no such entry, the answer names the step and quotes its description. An answer therefore never
+//! gives another cause than the description does.
 
 use super::sentence::reference_catalog;
 use super::statement::Detail;

@@ -1,6 +1,6 @@
 //! The context of a step: the cluster after it, and the path that led there.
 //!
-//! A narrator asks a [`StepContext`] for facts that the step does not show. An [`StepDescriber`] replays the steps of a
+//! A narrator asks a [`StepContext`] for facts that the step does not show. A [`StepDescriber`] replays the steps of a
 //! history and provides the scene of each.
 //!
 //! A *moment* is the state after a step. Its `mark` summarizes that step, including the messages that it sent.
@@ -148,13 +148,13 @@ pub(crate) fn has_bug_acted(step: &Step) -> bool {
     step.reasons.iter().any(|reason| reason.bug.is_some())
 }
 
-/// Replays the steps of a history for their accounts. Steps that are read in order need no jump.
+/// Replays the steps of a history for their descriptions. Steps that are read in order need no jump.
 pub(crate) struct StepDescriber<'a> {
     history: &'a History,
     position: Option<Position>,
 }
 
-/// The step that an [`StepDescriber`] has read last.
+/// The step that a [`StepDescriber`] has read last.
 struct Position {
     reader: HistoryReader,
     moment: MomentId,
@@ -168,7 +168,7 @@ impl<'a> StepDescriber<'a> {
         StepDescriber { history, position: None }
     }
 
-    /// The account of the step that led to a moment.
+    /// The description of the step that led to a moment.
     pub fn read(&mut self, moment: MomentId) -> Option<StepDescription> {
         let parent = self.history.moment(moment)?.parent;
 

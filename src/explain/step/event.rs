@@ -1,6 +1,6 @@
 //! Describes an event itself, such as a delivery or a crash, apart from what a node does about it.
 //!
-//! [`statement`] is the form that an account ranks with the node's actions. [`describe`] and [`sent`] are the full
+//! [`statement`] is the form that a description ranks with the node's actions. [`describe`] and [`sent`] are the full
 //! sentences that come before and after those actions.
 //!
 //! A text is a [`UiText`]: the key of an entry in the message catalog, with named arguments. Message types are

@@ -5,7 +5,7 @@
 //! 3. The outcome's cause and lesser details take the room that is left.
 //! 4. The chosen sentences are put into the order of events, as far as they concern the same nodes.
 //!
-//! An [`StepDescription`] lists what happened in one step as [`Statement`]s, each with a [`Weight`] that says how much it
+//! A [`StepDescription`] lists what happened in one step as [`Statement`]s, each with a [`Weight`] that says how much it
 //! matters. A *phase* is a series of steps that are explained together. For example, the steps in which n2 and n3
 //! vote for n1 yield one statement about both, and if n1 then becomes leader, that is the main one.
 
@@ -90,7 +90,7 @@ impl Explanation {
         Explanation::with_descriptions(history, count).map(|(explanation, _)| explanation)
     }
 
-    /// The same, with the accounts of those steps.
+    /// The same, with the descriptions of those steps.
     pub fn with_descriptions(history: &History, count: usize) -> Option<(Explanation, Vec<StepDescription>)> {
         let timeline = Timeline::of(history);
         let mut reader = StepDescriber::new(history);

@@ -1,4 +1,4 @@
-//! What the account knows about each protocol: how much its rules matter, and how to word a particular case.
+//! What the description knows about each protocol: how much its rules matter, and how to word a particular case.
 //!
 //! A rule's usual wording has to be true in every case, so it says little. A narrator replaces it with a more specific
 //! one where the facts allow that: first from the step alone, then from its scene, and finally from the whole phase.

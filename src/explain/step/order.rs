@@ -22,7 +22,7 @@ impl Occurrence {
     /// Later than every step.
     pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Impact::None };
 
-    /// The statement with this position in the account of a step.
+    /// The statement with this position in the description of a step.
     pub fn in_account(description: &StepDescription, index: usize) -> Occurrence {
         Occurrence {
             step: description.step.number,

@@ -1,4 +1,4 @@
-//! A sentence of an account before it is translated.
+//! A sentence of a description before it is translated.
 //!
 //! Two sentences that differ only in a node can be merged: "n2 votes for n1" and "n3 votes for n1" become "n2 and n3
 //! vote for n1". This is possible if the catalog entry prints that argument as a list.

@@ -72,7 +72,7 @@ pub(crate) struct Statement {
     pub(super) bug: Option<&'static InjectedBug>,
     /// Whether the bug has had no effect that could lead to a violation.
     pub is_harmless: bool,
-    /// Whether only the full account mentions it.
+    /// Whether only the full description mentions it.
     pub is_minor: bool,
     source: Source,
     /// The key of an outcome that replaces the wording's own.
@@ -290,7 +290,7 @@ impl Statement {
 
     /// One statement about the nodes of both, if they did the same.
     pub(super) fn merged_with(&self, other: &Statement) -> Option<Statement> {
-        // The same deed may matter more at one node than at another, but only some may have broken a rule by it.
+        // The same action may matter more at one node than at another, but only some may have broken a rule by it.
         if (self.weight == Weight::Bug) != (other.weight == Weight::Bug) {
             return None;
         }

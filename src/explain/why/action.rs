@@ -1,7 +1,7 @@
 //! What a node did in a step, as a question and its answer: "Why did n2 refuse to vote for n1?"
 //!
-//! Such a pair is a [`ExplainedAction`]. Its sentences come from the [account](crate::explain::step) of the step, and this module only
-//! selects among them. A step in which an injected bug acted is explained by that bug alone.
+//! Such a pair is an [`ExplainedAction`]. Its sentences come from the [description](crate::explain::step) of the step,
+//! and this module only selects among them. A step in which an injected bug acted is explained by that bug alone.
 
 use super::{CausalHistory, WhyAnswer};
 use crate::model::rule::{RECORDED_VIOLATION, SUSPECTED_VIOLATION};
@@ -23,7 +23,7 @@ pub(crate) struct ExplainedAction {
 }
 
 impl ExplainedAction {
-    /// Whether a learner is unlikely to have expected the deed.
+    /// Whether a learner is unlikely to have expected the action.
     pub(crate) fn is_surprise(&self) -> bool {
         self.is_surprise
     }
@@ -74,7 +74,7 @@ impl CausalHistory<'_> {
         actions
     }
 
-    /// Why a step went as it did: the answer for its last surprise, or else for its last deed.
+    /// Why a step went as it did: the answer for its last surprise, or else for its last action.
     pub(crate) fn explain_step(&mut self, step_number: u64) -> Option<WhyAnswer> {
         // `max_by_key` returns the last among equals.
         self.actions(step_number)

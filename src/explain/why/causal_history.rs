@@ -65,7 +65,7 @@ pub struct CausalHistory<'a> {
     pub timeline: Timeline<'a>,
     /// The steps that have been replayed, by their numbers.
     steps: BTreeMap<u64, Arc<Step>>,
-    /// The cluster after each step that has been replayed for an account.
+    /// The cluster after each step that has been replayed for a description.
     clusters: BTreeMap<u64, Box<dyn Simulation>>,
     /// The cluster before the first event.
     start: Box<dyn Simulation>,
@@ -146,7 +146,7 @@ impl<'a> CausalHistory<'a> {
         self.steps.get(&step_number).cloned()
     }
 
-    /// The account of the step with this number; `None` for the start.
+    /// The description of the step with this number; `None` for the start.
     pub(crate) fn description(&mut self, step_number: u64) -> Option<StepDescription> {
         let previous = self.timeline.moment(step_number)?.parent;
         if !self.clusters.contains_key(&(step_number - 1)) || !self.clusters.contains_key(&step_number) {

@@ -54,7 +54,8 @@ impl Inquiry<'_, '_> {
 impl CausalHistory<'_> {
     /// Names the last loss of each node's disk up to a violation.
     pub(super) fn explain_lost_disks(&self, violation: &Violation) -> WhyAnswer {
-        // A protocol without bugs to inject fails by itself, so the disks of other nodes than the witnesses are not to blame.
+        // A protocol without bugs to inject fails by itself, so the disks of other nodes than the witnesses are not to
+        // blame.
         let fails_by_itself = self.cluster().profile().bugs().next().is_none();
 
         let mut losses = WhyAnswer::default();

@@ -3,7 +3,7 @@
 //! [`offered`] picks the few that matter most, and [`all`] lists the rest as well, for a search by words. A question is
 //! listed only while its premise is true. The same question about several nodes is listed once.
 //!
-//! A *deed* is a rule that a node followed in a step, such as refusing a vote. The answer to a question is a list of
+//! An *action* is a rule that a node followed in a step, such as refusing a vote. The answer to a question is a list of
 //! [`Part`]s, so that the costly ones are computed only when it is asked.
 
 use super::action::ExplainedAction;
@@ -76,7 +76,7 @@ impl Question {
             other.parts.into_iter().filter(|part| !self.parts.contains(part)).collect();
         self.parts.extend(new_parts);
 
-        // Deeds come last, in the order of time.
+        // Actions come last, in the order of time.
         self.parts.sort_by_key(|part| match part {
             Part::Action { step, .. } | Part::Timeout(step) => *step,
             _ => 0,
@@ -159,7 +159,7 @@ impl<'a> Survey<'a> {
 
     pub fn offered(mut self) -> Vec<Question> {
         let mut questions = self.likely_questions();
-        // When nothing is open and the last step was no node's doing, the latest deeds are what there is to ask about.
+        // When nothing is open and the last step was no node's doing, the latest actions are what there is to ask about.
         if questions.is_empty() {
             questions = grouped(self.about_remembered_actions());
         }

@@ -1,11 +1,11 @@
 //! Explains a timeout: why a node heard from no leader while its election or takeover timer ran.
 //!
-//! The answer lists every [`Cause`] that acted during that [`Wait`], each with its step, and ranks none of them. A fault of
-//! the network counts only if it met a message that would have reset the timer. The sentences are in the past tense, so
-//! they stay true after a repair.
+//! The answer lists every [`Cause`] that acted during that [`Wait`], each with its step, and ranks none of them. A
+//! fault of the network counts only if it met a message that would have reset the timer. The sentences are in the past
+//! tense, so they stay true after a repair.
 //!
-//! If the timer began with a candidacy or a vote, older leaders could not have reset it. Unless that election was won, the
-//! answer says what became of it, as it does of the ballot before a Paxos retry; see [`super::attempt`].
+//! If the timer began with a candidacy or a vote, older leaders could not have reset it. Unless that election was won,
+//! the answer says what became of it, as it does of the ballot before a Paxos retry; see [`super::attempt`].
 
 use super::health::leading_role;
 use super::{CausalHistory, StateLocation, WhyAnswer};
@@ -89,7 +89,8 @@ impl Leadership {
 }
 
 impl CausalHistory<'_> {
-    /// Says that a node timed out in this step, and why. Returns `None` unless it was waiting for a leader, or retries a ballot.
+    /// Says that a node timed out in this step, and why. Returns `None` unless it was waiting for a leader, or retries
+    /// a ballot.
     pub(super) fn explain_timeout(&mut self, step_number: u64) -> Option<WhyAnswer> {
         let wait = self.wait_until(step_number)?;
         Some(self.cite(wait.text("why.timed-out"), step_number).with(self.explain_wait(&wait)))
@@ -166,8 +167,8 @@ impl CausalHistory<'_> {
         answer.with(self.explain_short_timer(wait, due.unwrap_or(0)).unwrap_or_default())
     }
 
-    /// What became of the election or ballot that the node was waiting for, if there was one and it has failed. Removes the
-    /// leaderships that are older than that election.
+    /// What became of the election or ballot that the node was waiting for, if there was one and it has failed. Removes
+    /// the leaderships that are older than that election.
     fn explain_failure(&mut self, wait: &Wait, leaderships: &mut Vec<Leadership>) -> WhyAnswer {
         if !self.has_heartbeats() {
             let previous = self.previous_attempt(wait.node, wait.fired);

@@ -15,7 +15,7 @@ use crate::model::{ClientReply, Datum, Facts, Log, NodeFacts, NodeId, UiText, Vo
 const RECENT_REQUESTS: usize = 256;
 
 impl Overview {
-    /// Builds an overview from a protocol's [`Profile`](crate::model::Profile) alone: a round for each poll,
+    /// Builds an overview from a protocol's [`Profile`](crate::model::Profile) alone: a round for each vote collection,
     /// a column for each field, and the logs.
     pub fn generic(source: &OverviewInput<'_>) -> Overview {
         let facts = source.facts;
@@ -80,7 +80,7 @@ fn entry_tile(node: &NodeFacts, index: u64, logs: &[Log]) -> Option<Tile> {
     Some(Tile::entry(prefix, entry.command.as_deref(), entry.term, is_committed))
 }
 
-/// Describes the poll that a node is conducting, if any, as a round that is waiting for replies.
+/// Describes the vote collection that a node is conducting, if any, as a round that is waiting for replies.
 fn collection_round(node: &NodeFacts, facts: &Facts) -> Option<TrackedRound> {
     const PHASES: [&str; 2] = ["tracker.request", "tracker.replies"];
     const REPLIES_PHASE: usize = 1;
@@ -96,8 +96,7 @@ fn collection_round(node: &NodeFacts, facts: &Facts) -> Option<TrackedRound> {
 
     let agreeing = facts.config.node_ids().zip(answers).filter(|(_, answer)| **answer == VoteStatus::Yes);
     let voters_in_reply_order = agreeing.map(|(voter, _)| voter).take(collection.needed).collect();
-    let groups =
-        vec![ReplyBoxGroup { voters_in_reply_order: voters_in_reply_order, needed: collection.needed }];
+    let groups = vec![ReplyBoxGroup { voters_in_reply_order, needed: collection.needed }];
     let boxes = ReplyBoxes {
         phase: REPLIES_PHASE,
         groups,

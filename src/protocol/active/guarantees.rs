@@ -1,8 +1,8 @@
 //! The guarantees of active replication: all nodes execute the same commands in the same order, with the same results.
 //!
 //! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check returns
-//! `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
+//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
+//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
 //! contradicts.
 
 use super::Active;

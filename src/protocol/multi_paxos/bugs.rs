@@ -8,7 +8,7 @@ use super::fields::{Accepted, PROMISED, PROPOSER, SLOTS};
 use super::{Disk, Out, Proposer, SlotProposal, SlotValue};
 use crate::model::{Ballot, NodeId};
 use crate::protocol::World;
-use crate::protocol::paxos::bugs::{self, NOTHING_REPORTED};
+use crate::protocol::paxos::bugs::{self, VALUE_IF_NONE_REPORTED};
 use crate::protocol::paxos::rules::{
     ADOPT_NOTHING, FORGET_ALL, FORGET_PROMISE, OWN_VALUE, PROMISE_AS_ACCEPTED, RESTART,
 };
@@ -87,7 +87,7 @@ pub(super) fn proposed_value(
 
     // `adopt-nothing` proposes what the promises have reported, which is nothing.
     if out.world.has_bug(&ADOPT_NOTHING) {
-        let nothing = SlotValue { command: Some(NOTHING_REPORTED.into()), ..client_value };
+        let nothing = SlotValue { command: Some(VALUE_IF_NONE_REPORTED.into()), ..client_value };
         out.last_reason().with("proposed", nothing.clone()).violated_by(&ADOPT_NOTHING);
         return nothing;
     }

@@ -1,6 +1,6 @@
 //! Liveness of Multi-Paxos: whether a client's command is chosen, and which votes a proposer is waiting for.
 //!
-//! A *prospect* is an outcome, such as a certain value being chosen, for which a search finds out whether it can
+//! A *possible outcome* is something, such as a certain value being chosen, for which a search finds out whether it can
 //! still happen. A *query* is a search that is suggested to the user. The *parties* are the groups of nodes that can
 //! still agree during an outage. If none of them is a majority, the user is told that the majority is lost. A
 //! [`VoteCollection`] shows, for each node, whether it has answered a request or the messages are still in flight.
@@ -53,8 +53,8 @@ fn queries(facts: &Facts) -> Vec<SuggestedSearch> {
     vec![SuggestedSearch::new(format!("chosen|length > {chosen}"), about)]
 }
 
-/// Pairs of all voters and a group of them that can still agree during an outage. The list is empty if progress is possible
-/// without a majority.
+/// Pairs of all voters and a group of them that can still agree during an outage. The list is empty if progress is
+/// possible without a majority.
 fn parties(facts: &Facts) -> Vec<(NodeSet, NodeSet)> {
     if facts.injected_bugs.contains(&&paxos::rules::QUORUM_HALF) {
         return Vec::new();

@@ -7,16 +7,16 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
-//! - `If` gives a sentence about an [`EarlierEvent`] event, but only if there was one.
-//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
-//! - `Stopped` applies if a node is down or paused.
-//! - `Message` says what became of the newest matching message.
-//! - `Sent` passes the newest matching message to a function that finds more obstacles.
-//! - `Trial` runs a copy of the cluster to see what it takes to reach a goal.
-//! - `First` uses the first of its alternatives that yields a sentence.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
+//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
+//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
+//! - `DownOrPaused` applies if a node is down or paused.
+//! - `MessageFate` says what became of the newest matching message.
+//! - `FromSentMessage` passes the newest matching message to a function that finds more obstacles.
+//! - `TrialRun` runs a copy of the cluster to see what it takes to reach a goal.
+//! - `FirstOf` uses the first of its alternatives that yields a sentence.
 
 use super::fields::{APPLIED, DECIDED, PROPOSER};
 use super::guarantees::{chosen_slot, is_chosen, records_by_slot};

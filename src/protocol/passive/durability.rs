@@ -7,8 +7,8 @@
 //! only lost disks do, but one dead backup blocks all clients.
 //!
 //! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check returns
-//! `None` if its guarantee holds.
+//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
+//! returns `None` if its guarantee holds.
 
 use super::Passive;
 use crate::model::{Entry, Guarantee, NodeChange, NodeFacts, NodeId, SafetyHistory, ViolationValues};

@@ -3,11 +3,11 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `Stopped` applies if a node is down or paused.
-//! - `Abandoned` applies if a client's request will never be answered.
-//! - `Race` runs a copy of the cluster to see whether a goal is reached or lost first.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `DownOrPaused` applies if a node is down or paused.
+//! - `AbandonedRequest` applies if a client's request will never be answered.
+//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
 
 use super::Passive;
 use super::overview::acks;

@@ -1,8 +1,8 @@
 //! Injected bugs: versions of the handlers that go wrong in the ways listed in [`mod@rules`].
 //!
 //! A node runs [`step`] while any bug is enabled. The handlers here share their helpers with the correct ones, and a
-//! test checks that both behave the same when no bug is enabled. A new bug is a row in [`mod@rules`], a branch in the file
-//! of its role, and its messages.
+//! test checks that both behave the same when no bug is enabled. A new bug is a row in [`mod@rules`], a branch in the
+//! file of its role, and its messages.
 //!
 //! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
 //! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
@@ -19,7 +19,7 @@ mod proposer;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use proposer::{NOTHING_REPORTED, counted_ballot, next_ballot};
+pub(crate) use proposer::{VALUE_IF_NONE_REPORTED, counted_ballot, next_ballot};
 
 /// Whether a bug is enabled, or one that has since been fixed has left reports that [`step`] must clear.
 pub(super) fn are_active(node: &Paxos, world: &World) -> bool {

@@ -1,7 +1,7 @@
 //! Separate proposers and acceptors, as textbooks draw them.
 //!
-//! With [`ACCEPTOR_COUNT`], the first nodes only accept and the others only propose. The handlers are the same: an acceptor
-//! gets no requests from clients, and a proposer gets no Prepare, Propose or Decide.
+//! With [`ACCEPTOR_COUNT`], the first nodes only accept and the others only propose. The handlers are the same: an
+//! acceptor gets no requests from clients, and a proposer gets no Prepare, Propose or Decide.
 
 use super::Paxos;
 use crate::model::config::ACCEPTOR_COUNT;

@@ -29,7 +29,8 @@ impl Role {
 }
 
 impl Raft {
-    /// Rules for Servers, Followers and Candidates: a server that has waited too long for a leader starts an election (§5.2).
+    /// Rules for Servers, Followers and Candidates: a server that has waited too long for a leader starts an election
+    /// (§5.2).
     pub(super) fn handle_election_timeout(&mut self, appointed: Option<NodeId>, out: &mut Out) {
         self.expire_leader_contact();
         if !self.intercepts_election_timeout(appointed, out) {

@@ -5,8 +5,8 @@
 //! even if the coordinator has forgotten that. Only the participants named in a transaction are checked.
 //!
 //! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check returns
-//! `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
+//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
+//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
 //! contradicts.
 
 use super::{TransactionState, TwoPhaseCommit, coordinator, fields::TRANSACTIONS};

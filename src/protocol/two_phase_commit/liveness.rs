@@ -1,8 +1,8 @@
 //! Liveness of two-phase commit: whether a transaction is open or in doubt, and how the participants voted.
 //!
-//! A *prospect* is an outcome, such as a commit, for which a search finds out whether it can still happen. A *query*
-//! is a search that is suggested to the user. A [`VoteCollection`] shows, for each node, whether it has answered a request or
-//! the messages are still in flight.
+//! A *possible outcome* is something, such as a commit, for which a search finds out whether it can still happen. A
+//! *query* is a search that is suggested to the user. A [`VoteCollection`] shows, for each node, whether it has
+//! answered a request or the messages are still in flight.
 
 use super::message::{PREPARE, YES};
 use super::outcome::OUTCOME;
@@ -27,7 +27,7 @@ pub const LIVENESS: LivenessSpec = LivenessSpec {
         vec![SuggestedSearch::new("not n1.up and in_doubt|length > 0", UiText::plain("complete.ask-doubt"))]
     },
     // The command of the nth client in a search.
-    search_command: search_transfer,
+    search_request: search_transfer,
     ..LivenessSpec::DEFAULT
 };
 
@@ -37,14 +37,16 @@ fn has_unfinished_transaction(node: &NodeFacts, _: &Facts) -> bool {
     !server.open.is_empty() || server.disk.transaction_in_doubt().is_some()
 }
 
-/// The transaction of a search's client with this number, from 1. The first moves 30 from n2 to n3, the next 31, and so on.
+/// The transaction of a search's client with this number, from 1. The first moves 30 from n2 to n3, the next 31, and so
+/// on.
 pub fn search_transfer(number: usize) -> String {
     const FIRST_AMOUNT: usize = 30;
     let amount = FIRST_AMOUNT + number - 1;
     format!("n2-={amount} n3+={amount}")
 }
 
-/// A prospect for each of the newest transactions. The participants may know one that the coordinator has forgotten.
+/// A possible outcome for each of the newest transactions. The participants may know one that the coordinator has
+/// forgotten.
 fn prospects(facts: &Facts) -> Vec<PossibleOutcome> {
     let mut numbers: BTreeSet<u64> = BTreeSet::new();
     for node in &facts.nodes {
@@ -55,7 +57,7 @@ fn prospects(facts: &Facts) -> Vec<PossibleOutcome> {
     newest.map(|number| prospect(number, facts)).collect()
 }
 
-/// The prospect that a transaction commits. Its text includes the transaction's status.
+/// The outcome that a transaction commits. Its text includes the transaction's status.
 fn prospect(number: u64, facts: &Facts) -> PossibleOutcome {
     let status = status(number, facts);
     // The argument `kind` embeds another catalog entry, which gets the remaining arguments.

@@ -44,8 +44,8 @@ pub(super) fn overview(source: &OverviewInput<'_>) -> Overview {
     Overview { summary, rounds, table: table(source) }
 }
 
-/// The numbers of the newest transactions and of the one that the screen explains, in order. A participant may be in doubt
-/// about one of which the coordinator has lost its record.
+/// The numbers of the newest transactions and of the one that the screen explains, in order. A participant may be in
+/// doubt about one of which the coordinator has lost its record.
 fn shown_transactions(source: &OverviewInput<'_>) -> impl Iterator<Item = u64> {
     let facts = source.facts;
     let recorded = &server(coordinator::ID, facts).disk.transactions;
@@ -148,8 +148,8 @@ fn outcome_phase(
     mark_if_blocked(round, number, uninformed, facts)
 }
 
-/// Whether the coordinator aborted a transaction before its last crash. An abort is not persisted, so this shows only in its
-/// messages, in their effects, or in a restart, which presumes it.
+/// Whether the coordinator aborted a transaction before its last crash. An abort is not persisted, so this shows only
+/// in its messages, in their effects, or in a restart, which presumes it.
 fn has_aborted(number: u64, participants: NodeSet, source: &OverviewInput<'_>) -> bool {
     let facts = source.facts;
     let abort = MessagePattern::of(&ABORT).with("transaction", number);

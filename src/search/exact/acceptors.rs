@@ -1,4 +1,5 @@
-//! Questions about the acceptors of one Paxos instance: which values can still be chosen, and whether the state can occur.
+//! Questions about the acceptors of one Paxos instance: which values can still be chosen, and whether the state can
+//! occur.
 //!
 //! Each acceptor is given by the last proposal that it has accepted, starting with n1. Promises do not matter, because a
 //! new proposer can always pick a higher ballot. No proposer is active and no message is in flight.
@@ -88,8 +89,8 @@ impl<V: Into<Datum>> AcceptorContradiction<V> {
     }
 }
 
-/// A reason why this state cannot occur. `None` means that no [`AcceptorContradiction`] was found, which does not prove that a
-/// run produces it.
+/// A reason why this state cannot occur. `None` means that no [`AcceptorContradiction`] was found, which does not prove
+/// that a run produces it.
 pub fn contradiction<V: Eq + Clone>(acceptors: &[Accepted<V>]) -> Option<AcceptorContradiction<V>> {
     // Each ballot has only one value.
     for (ballot, value) in acceptors.iter().flatten() {

@@ -1,4 +1,5 @@
-//! Questions about the logs of a Raft cluster: who can be elected, which entries are safe, and whether the logs can occur.
+//! Questions about the logs of a Raft cluster: who can be elected, which entries are safe, and whether the logs can
+//! occur.
 //!
 //! A log is the list of its entries' terms. There is one log for each node, starting with n1.
 //!

@@ -150,7 +150,8 @@ impl Search<'_> {
 
         let mut prefixes = vec![self.empty_prefix()];
         let mut queue = BinaryHeap::from([Queued::new(&prefixes[0], 0)]);
-        // Of the prefixes with the same shape, the one that leaves the most ballots unused can do all that the others can.
+        // Of the prefixes with the same shape, the one that leaves the most ballots unused can do all that the others
+        // can.
         let mut lowest_next_ballots: BTreeMap<Shape, Ballot> = BTreeMap::new();
 
         while let Some(Queued { finals_made, index: Reverse(parent), .. }) = queue.pop() {

@@ -318,7 +318,8 @@ impl Driver {
         Some(*first)
     }
 
-    /// Delivers proposals of the wanted value to the acceptors that accept them, until it is chosen. Returns their number.
+    /// Delivers proposals of the wanted value to the acceptors that accept them, until it is chosen. Returns their
+    /// number.
     fn deliver_proposals(&mut self, ballot: Ballot, goal: &Goal<'_>) -> usize {
         let events_before = self.events.len();
         for acceptor in self.sim.config().node_ids() {

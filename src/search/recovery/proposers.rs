@@ -98,7 +98,8 @@ impl Recovery<'_> {
         self.group.iter().filter(|node| !self.has_applied(*node)).collect()
     }
 
-    /// Whether all nodes of the group have applied a request and, except in single-decree Paxos, its client has the reply.
+    /// Whether all nodes of the group have applied a request and, except in single-decree Paxos, its client has the
+    /// reply.
     fn is_complete(&self) -> bool {
         self.nodes_behind().is_empty() && (self.run.family == Family::Paxos || self.is_confirmed())
     }

@@ -173,7 +173,7 @@ impl Explainer<'_> {
     /// An event and the reasons that are most relevant to its links.
     fn describe_step(&self, description: &StepDescription, role: Role<'_>) -> String {
         let mut sentences = Vec::from_iter(description.event_in_full(self.catalog));
-        // The account has an action for each reason.
+        // The description has an action for each reason.
         for index in main_reasons(description, role) {
             sentences.extend(description.actions[index].sentences(self.catalog));
         }
@@ -230,7 +230,7 @@ fn main_reasons(description: &StepDescription, role: Role<'_>) -> BTreeSet<usize
     indexes
 }
 
-/// The index of the last reason that has set the value which a link passes on, if the account knows of one.
+/// The index of the last reason that has set the value which a link passes on, if the description knows of one.
 fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Datum)]) -> Option<usize> {
     let Some(StateLocation::Field(_, part)) = link.location else { return None };
     let step = &description.step;

@@ -77,7 +77,8 @@ impl<P: Protocol> Host<P> {
         self.up && self.paused_at.is_none()
     }
 
-    /// The contents of the disk. With [`Protocol::DISK_READER`] the node holds them, and the field is empty between steps.
+    /// The contents of the disk. With [`Protocol::DISK_READER`] the node holds them, and the field is empty between
+    /// steps.
     pub(super) fn read_disk(&self) -> P::Disk {
         match P::DISK_READER {
             Some(disk_of) => disk_of(&self.node),

@@ -39,7 +39,7 @@ impl<P: Protocol> StrippedHost<P> {
         }
 
         let digest = host_digest(&host, NodeRenaming::IDENTITY);
-        StrippedHost { host: host, digest }
+        StrippedHost { host, digest }
     }
 }
 

@@ -43,7 +43,7 @@ pub fn client_commands<P: Protocol>(start: &Cluster<P>, bounds: &Bounds) -> Vec<
         // If there is a read, the requests write to its key, so that it has something to observe.
         let command = Command::from(match &start.safety.search_read {
             Some(read) => format!("{}={number}", read.key),
-            None => P::PROFILE.search_command(number),
+            None => P::PROFILE.search_request(number),
         });
         if !start.safety.was_requested(&command) {
             commands.push(command);

@@ -1,7 +1,7 @@
 //! Builds the states that one move of a search leads to.
 //!
-//! Each successor is put together in a [`StateBuilder`](super::state_builder::StateBuilder), and then *emitted*: appended to the
-//! generator's list. What a node does in a move, its *outcome*, is looked up in the tables.
+//! Each successor is put together in a [`StateBuilder`](super::state_builder::StateBuilder), and then *emitted*:
+//! appended to the generator's list. What a node does in a move, its *outcome*, is looked up in the tables.
 //!
 //! If every message is a move of its own ([`Granularity::Message`]), a move has one successor. In the coarser
 //! [`Granularity::RequestAndReply`], it can have several, because it also settles the fate of two kinds of messages:

@@ -1,9 +1,10 @@
 //! Symmetry reduction: treats states that differ only by a permutation of nodes as equal.
 //!
-//! If [whole nodes](Symmetry::WholeNodes) are interchangeable, a state in which n1 leads and n2 is down has the same future
-//! as one in which n2 leads and n1 is down. So the nodes are sorted by their state, their usage of the bounds, and
-//! their incoming and outgoing messages, and are renamed in that order before the state is fingerprinted. Nodes that
-//! tie keep their order, so a state may be visited more than once, which costs time but does not change the result.
+//! If [whole nodes](Symmetry::WholeNodes) are interchangeable, a state in which n1 leads and n2 is down has the same
+//! future as one in which n2 leads and n1 is down. So the nodes are sorted by their state, their usage of the bounds,
+//! and their incoming and outgoing messages, and are renamed in that order before the state is fingerprinted. Nodes
+//! that tie keep their order, so a state may be visited more than once, which costs time but does not change the
+//! result.
 //!
 //! If only [servers](Symmetry::ServerRoles) are interchangeable, [`server_symmetry`](super::server_symmetry) computes the
 //! fingerprint instead.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// A moment with its cluster.
 #[derive(Debug)]
-pub(crate) struct Bookmark {
+pub(crate) struct HistoryPosition {
     cursor: MomentId,
     /// The end of the current branch, as seen from that moment.
     tip: MomentId,
@@ -15,10 +15,10 @@ pub(crate) struct Bookmark {
     last_step: Option<Arc<Step>>,
 }
 
-impl Bookmark {
+impl HistoryPosition {
     /// The current moment of a history.
-    pub fn of(history: &History) -> Bookmark {
-        Bookmark {
+    pub fn of(history: &History) -> HistoryPosition {
+        HistoryPosition {
             cursor: history.cursor,
             tip: history.cursor,
             cluster: history.present.fork(),
@@ -41,7 +41,7 @@ impl Bookmark {
 impl History {
     /// Exchanges the current moment with a bookmark on the current branch. The history must only be read until a second
     /// call has exchanged them again.
-    pub(crate) fn swap_position(&mut self, bookmark: &mut Bookmark) {
+    pub(crate) fn swap_position(&mut self, bookmark: &mut HistoryPosition) {
         swap(&mut self.cursor, &mut bookmark.cursor);
         swap(&mut self.branches[self.branch].tip, &mut bookmark.tip);
         swap(&mut self.present, &mut bookmark.cluster);

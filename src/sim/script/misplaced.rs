@@ -5,7 +5,7 @@
 //! is, and the user gets a note.
 
 use super::parse::{Grammar, canonical_verb, first_word, parse};
-use super::{InitialFields, ScriptCommand, abbreviate_log};
+use super::{InitialFields, ScriptCommand, abbreviate_to_terms};
 use crate::model::lookalike::fold_to_ascii;
 use crate::model::{Event, NodeId, UiText};
 use crate::util::text::join;
@@ -19,7 +19,7 @@ const BALLOT_NAMES: [&str; 6] = ["ballot", "round", "number", "n", "id", "propos
 impl Grammar {
     /// A note for a request whose value seems to include another command, a ballot number or quotes around it, and for
     /// a given log that seems to lack its commas.
-    pub(crate) fn misplaced_syntax_note(&self, command: &ScriptCommand) -> Option<UiText> {
+    pub(crate) fn note_on_syntax_in_value(&self, command: &ScriptCommand) -> Option<UiText> {
         if let ScriptCommand::Given(nodes) = command {
             return nodes.iter().find_map(|(node, fields)| terms_without_commas(*node, fields));
         }
@@ -53,7 +53,7 @@ impl Grammar {
 /// Finds a log that is one number whose digits could each be a term, unless the node's own term confirms that number.
 fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> {
     let value_of = |name: &str| fields.iter().find(|(field, ..)| field == name).map(|(_, value, _)| value);
-    let digits = abbreviate_log(value_of("log")?);
+    let digits = abbreviate_to_terms(value_of("log")?);
     let could_be_terms = digits.len() > 1 && digits.chars().all(|digit| matches!(digit, '1'..='9'));
     if !could_be_terms || value_of("term").is_some() {
         return None;

@@ -1,8 +1,9 @@
 //! The data model of lessons.
 //!
 //! A lesson is a list of [`Task`]s, the last of which may be its [`Goal`]. A task consists of [`Beat`]s: a few commands
-//! and the sentence that explains them. `docs/reference/lesson-format.md` describes the file format. [`read`](super::read) parses
-//! it, [`check`](super::check) verifies a lesson, and a [`Runner`](super::Runner) presents it.
+//! and the sentence that explains them. `docs/reference/lesson-format.md` describes the file format.
+//! [`read`](super::read) parses it, [`check`](super::check) verifies a lesson, and a [`Runner`](super::Runner) presents
+//! it.
 
 mod mission;
 

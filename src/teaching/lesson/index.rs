@@ -6,7 +6,8 @@
 //! 3. [`ranking`] scores what has those words.
 //!
 //! A screen makes anything else findable by [describing](describe) it to an [`ItemIndex`]. A new kind of content in the
-//! lesson files needs a document in `index/corpus.rs`, and a variant of [`Found`] that [`Found::at`] gives for its address.
+//! lesson files needs a document in `index/corpus.rs`, and a variant of [`Found`] that [`Found::at`] gives for its
+//! address.
 
 use super::cards::{LessonCard, card};
 use super::course;

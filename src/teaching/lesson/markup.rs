@@ -4,8 +4,8 @@
 //! **n1** is in term {{ n1.term }}, and [[leads|it is the leader]]. [[src:raft]]
 //! ```
 //!
-//! `{{ … }}` is a placeholder (a [`Placeholder`]), `[[id|…]]` marks the words that the claim `id` proves, and `[[src:id]]`
-//! cites a source.
+//! `{{ … }}` is a placeholder (a [`Placeholder`]), `[[id|…]]` marks the words that the claim `id` proves, and
+//! `[[src:id]]` cites a source.
 //!
 //! A text is parsed once. Each placeholder is compiled and replaced by a *stand-in*, a private-use character that
 //! encodes its index. The rest is parsed as Markdown into blocks of styled spans, in which each stand-in has a span of

@@ -3,7 +3,8 @@
 //! The same commands can play differently in different [formats](RunFormat), and older releases saved lessons without
 //! naming theirs. Such a lesson is checked in each format that could make a difference, and takes the one with the
 //! fewest faults. If several tie and the lesson plays differently in them, its format cannot be told, and it gets a
-//! notice. A tie goes to format 3, the last that saved lessons without one, then to later formats, and then to earlier ones.
+//! notice. A tie goes to format 3, the last that saved lessons without one, then to later formats, and then to earlier
+//! ones.
 
 use super::check::check;
 use super::file::LessonProblem;

@@ -5,8 +5,8 @@
 //! then options that are neither chosen nor correct.
 //!
 //! ```text
-//! Who wins the election?        an item with the tone `Say`
-//!  1  n1                        two options, with the tone `Open` and the keys 1 and 2
+//! Who wins the election?        an item with the tone `Important`
+//!  1  n1                        two options, with the tone `OpenOption` and the keys 1 and 2
 //!  2  nobody
 //! ```
 

@@ -21,8 +21,8 @@ use std::sync::Arc;
 ///
 /// To display it, draw the sender above the learner's node, with the
 /// [content](PracticeCase::message_text) of the message between them. Then show the [earlier messages](PracticeCase::earlier_messages),
-/// the [question](PracticeCase::question_text) and the [answers](PracticeCase::answers). [`PracticeCase::answer`] returns the
-/// consequence of an answer.
+/// the [question](PracticeCase::question_text) and the [answers](PracticeCase::answers). [`PracticeCase::answer`]
+/// returns the consequence of an answer.
 #[derive(Debug)]
 pub struct PracticeCase {
     session: Session,

@@ -20,8 +20,8 @@ pub use plan::AskedCase;
 /// Questions per round.
 pub const CASES: usize = 10;
 
-/// A round of practice. Show [`PracticeRound::case`], [record](PracticeRound::record_answer) whether the answer was right, and
-/// continue with the [next case](PracticeRound::advance).
+/// A round of practice. Show [`PracticeRound::case`], [record](PracticeRound::record_answer) whether the answer was
+/// right, and continue with the [next case](PracticeRound::advance).
 #[derive(Clone, Debug)]
 pub struct PracticeRound {
     plan: RoundPlan,

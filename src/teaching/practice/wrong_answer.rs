@@ -28,7 +28,7 @@ const MIN_DELAY_MS: u64 = 5;
 
 impl PracticeCase {
     /// The consequence of an answer by its index. For a wrong one this takes up to a third of a second: use a
-    /// [thread](crate::search::Background) where a screen must not freeze.
+    /// [thread](crate::util::background::Background) where a screen must not freeze.
     pub fn answer(&self, index: usize) -> Consequence {
         self.answer_within(index, MAX_STATES)
     }

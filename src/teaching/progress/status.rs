@@ -52,8 +52,8 @@ impl LessonStatus {
 /// A lesson and the id of one of its question tasks.
 pub type QuestionId = (&'static LessonCard, String);
 
-/// Each rule of [`practice`](crate::teaching::practice), with the id of the lesson that teaches it. For example, the lesson
-/// `raft-election` teaches the rule `terms`.
+/// Each rule of [`practice`](crate::teaching::practice), with the id of the lesson that teaches it. For example, the
+/// lesson `raft-election` teaches the rule `terms`.
 const LESSON_OF_RULE: [(&str, &str); 24] = [
     // Raft.
     ("terms", "raft-election"),

@@ -265,7 +265,8 @@ impl ProgressStore {
         self.failure.as_ref()
     }
 
-    /// Tries again to save changes that could not be saved. Returns the warning if that fails too, or if there is no folder.
+    /// Tries again to save changes that could not be saved. Returns the warning if that fails too, or if there is no
+    /// folder.
     pub(crate) fn retry(&mut self) -> Option<&UiText> {
         if self.failure.is_some() {
             // An update without a change still merges and saves what is in memory.

@@ -141,7 +141,8 @@ pub fn open(state: &mut State, address: &str) {
     }
 }
 
-/// An address without the full stop of the sentence that its link ended. A script keeps one that ends a value or a caption.
+/// An address without the full stop of the sentence that its link ended. A script keeps one that ends a value or a
+/// caption.
 pub fn without_full_stop(address: &str) -> &str {
     let Some(shorter) = address.strip_suffix(['.', '。']) else { return address };
     let script = address.strip_prefix(LAB_PREFIX).filter(|_| !shorter.ends_with(WATCHED));

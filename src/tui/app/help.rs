@@ -24,7 +24,8 @@ const GAP: u16 = 2;
 /// The number of the lab's sections of keys that stand in the left one of two columns.
 const LEFT_SECTIONS: usize = 2;
 
-/// What a key does while the help is open. The keys of a list turn its pages, and any other reads on and finally closes it.
+/// What a key does while the help is open. The keys of a list turn its pages, and any other reads on and finally closes
+/// it.
 pub(super) fn binding(state: &State, code: KeyCode) -> Option<Binding> {
     if matches!(code, KeyCode::Esc | KeyCode::Char('q')) {
         return bind("keys.close", UiCommand::Help);

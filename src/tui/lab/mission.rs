@@ -1,4 +1,5 @@
-//! What the lab shows of a [mission](crate::teaching::lesson::mission). The lesson below the lab keeps track of its goals.
+//! What the lab shows of a [mission](crate::teaching::lesson::mission). The lesson below the lab keeps track of its
+//! goals.
 
 use super::{Lab, Notice};
 use crate::model::Event;

@@ -24,14 +24,14 @@ pub(crate) struct Narration {
     pub from: MomentId,
     /// `None` at the start of a run.
     told: Option<Arc<Told>>,
-    /// The accounts of the other steps that the words cover. The trail takes them, which saves it a replay.
+    /// The descriptions of the other steps that the words cover. The trail takes them, which saves it a replay.
     pub other_descriptions: Vec<StepDescription>,
 }
 
 #[derive(Debug)]
 struct Told {
     explanation: Explanation,
-    /// The account of the step that has the explanation's outcome.
+    /// The description of the step that has the explanation's outcome.
     account: StepDescription,
 }
 

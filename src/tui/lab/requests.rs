@@ -89,7 +89,8 @@ impl Lab {
         Some(self.request_to(server))
     }
 
-    /// Whether the last few requests all wait at this node. More would show nothing new, and each is sent again and again.
+    /// Whether the last few requests all wait at this node. More would show nothing new, and each is sent again and
+    /// again.
     fn has_backlog(&self, server: NodeId) -> bool {
         let latest = self.facts.clients.newest_first().take(MAX_WAITING_WRITES);
         latest.filter(|(_, request)| request.node == server && request.is_pending()).count()

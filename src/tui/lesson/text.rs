@@ -78,7 +78,7 @@ impl LessonScreen {
 
     /// The sender's term, if only that tells a message from another one.
     pub(crate) fn term_suffix(&self, message: &ShownMessage, catalog: &MessageCatalog) -> String {
-        let mut alike = self.deliverable().filter(|other| &other.label == &message.label);
+        let mut alike = self.deliverable().filter(|other| other.label == message.label);
         match &message.from_term {
             Some((field, term)) if alike.any(|other| other.from_term != message.from_term) => {
                 format!("{}{} {term}", catalog.comma(), catalog.get(&format!("field.{field}")))

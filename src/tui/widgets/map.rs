@@ -1,6 +1,6 @@
 //! The map that goes with a node table, in the lab and on the board of a lesson.
 //!
-//! The map is a small picture of the cluster. Each node is a box, its *card*, which stands at a fixed *seat*. A *spot*
+//! The map is a small picture of the cluster. Each node is a box, its *card*, which has a fixed area. A *spot*
 //! is an area of one row in which a label could go.
 //!
 //! A card shows a node's state by its shape ([`cards`]). A line is drawn only while a message travels on it
@@ -91,7 +91,7 @@ struct Map<'a, 'p> {
     occupied: Vec<Rect>,
 }
 
-/// Draws a map with the nodes at these seats, and returns the labels of the messages.
+/// Draws a map with the nodes in these areas, and returns the labels of the messages.
 pub fn draw(
     painter: &mut Painter<'_>,
     area: Area,

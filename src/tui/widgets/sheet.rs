@@ -4,16 +4,16 @@
 //!
 //! | Tone                | Text                                                       |
 //! |---------------------|------------------------------------------------------------|
-//! | `Say`, `Tell`       | an important sentence, and an explanation                  |
-//! | `Was`, `Keep`       | earlier text, and the conclusion                           |
+//! | `Important`, `Explanation`       | an important sentence, and an explanation                  |
+//! | `Earlier`, `Conclusion`       | earlier text, and the conclusion                           |
 //! | `Open(selected)`    | an option of a question that is not answered yet           |
 //! | `Answer(correct)`   | the option that the learner chose                          |
-//! | `Right`, `Past`     | the right option if that was another one, and the others   |
+//! | `Right`, `OtherOption`     | the right option if that was another one, and the others   |
 //! | `Aim(reached)`      | a condition that the learner has to reach                  |
 //! | `Message(selected)` | a message that the learner can deliver                     |
 //!
-//! Options have a background, white marks the next step, and red and green have a symbol. The name of a node is written in
-//! its *hue*, the number of the color that the node has in the diagram.
+//! Options have a background, white marks the next step, and red and green have a symbol. The name of a node is written
+//! in its *hue*, the number of the color that the node has in the diagram.
 
 use super::paint::Painter;
 use crate::teaching::lesson::markup::Style as TextStyle;

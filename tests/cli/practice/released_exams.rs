@@ -1,8 +1,9 @@
 //! A seed and options give the same questions and answers as in synod 0.7.0 and 0.8.0.
 //!
-//! `tests/fixtures/v0.7.0/exams.txt` has commands, each with an outline of every question that this release printed for it.
-//! Never regenerate it, because teachers have printed such exams. An outline has names and numbers, but no wording.
-//! The release printed no fingerprints. They come from a later build whose pages were otherwise the same, byte for byte.
+//! `tests/fixtures/v0.7.0/exams.txt` has commands, each with an outline of every question that this release printed for
+//! it. Never regenerate it, because teachers have printed such exams. An outline has names and numbers, but no wording.
+//! The release printed no fingerprints. They come from a later build whose pages were otherwise the same, byte for
+//! byte.
 
 use super::shown::{Shown, between, of_sheet};
 use super::{exam_and_key, practice};

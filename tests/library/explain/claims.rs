@@ -1,9 +1,10 @@
 //! Explanations are claims, and this test tries to refute them.
 //!
 //! It asks every question in random states of every protocol. Sentences about the past and the present are compared
-//! with the trace ([`past`], [`slots`], [`answers`], [`losses`], [`timeouts`], [`attempts`]), and predictions with continuations ([`future`], [`trials`],
-//! [`outlook`]). [`questions`] checks the premise of each question of the lab. A sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks
-//! what `show` prints, and that no sentence contains the signs of a table.
+//! with the trace ([`past`], [`slots`], [`answers`], [`losses`], [`timeouts`], [`attempts`]), and predictions with
+//! continuations ([`future`], [`trials`], [`outlook`]). [`questions`] checks the premise of each question of the lab. A
+//! sentence without a check fails the test, so a new kind of sentence needs a new check. [`views`] checks what `show`
+//! prints, and that no sentence contains the signs of a table.
 
 use crate::common::random::Rng;
 use crate::common::tier::{FULL, by_tier};

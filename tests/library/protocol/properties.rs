@@ -1,8 +1,8 @@
 //! Properties that hold for every schedule.
 //!
 //! A schedule is a list of random events, most of them deliveries: uniform choice would lose so many messages that
-//! nothing is ever chosen. The program's own guarantees check it, and an independent [`ReferenceChecker`] that sees only the
-//! changes of each node.
+//! nothing is ever chosen. The program's own guarantees check it, and an independent [`ReferenceChecker`] that sees
+//! only the changes of each node.
 
 use crate::common::options::each_turned_on;
 use crate::common::sessions::session;

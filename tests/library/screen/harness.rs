@@ -1,4 +1,5 @@
-//! The program without a terminal: opening a lab, letting time pass, and reading the screen. `driver.rs` presses the keys.
+//! The program without a terminal: opening a lab, letting time pass, and reading the screen. `driver.rs` presses the
+//! keys.
 
 use crate::common::sessions::session_after;
 use crate::screen::driver::press;

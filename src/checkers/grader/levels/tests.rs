@@ -59,7 +59,7 @@ fn judged(case: &TestCase, step: &Step) -> Finding {
 /// Whether a trace can show what `try` has found. It has no disk, compares no commands, and may leave work for later.
 fn is_in_trace(reason: &Reason, variant: &str) -> bool {
     let is_about_commands = variant == "loses-command" && reason.text_name == "log";
-    reason.risk != Risk::Progress && reason.text_name != "not-persisted" && !is_about_commands
+    reason.risk != Risk::NoProgress && reason.text_name != "not-persisted" && !is_about_commands
 }
 
 /// Lets a variant handle a case. Returns its step, unless the case does not apply.

@@ -20,7 +20,8 @@ use std::cmp::Reverse;
 const MAX_CAMPAIGNS: usize = 3;
 /// The chance that the candidate is a node that lacks something committed, if there is one.
 const LAGGING_CANDIDATE_PERCENT: usize = 40;
-/// The chance that the candidate is a [misled](crate::search::recovery::run::Run::misled_leaders) former leader, if there is one.
+/// The chance that the candidate is a [misled](crate::search::recovery::run::Run::misled_leaders) former leader, if
+/// there is one.
 const MISLED_CANDIDATE_PERCENT: usize = 50;
 /// The chance that a candidate first asks the voters that lack something committed.
 const LAGGING_VOTERS_FIRST_PERCENT: usize = 40;

@@ -164,8 +164,8 @@ pub(super) fn merge_lookalikes(statements: Vec<Statement>) -> Vec<Statement> {
 /// Merges the statement about the first step that violates a guarantee with its lookalikes, so that the outcome names all
 /// nodes that did the same.
 ///
-/// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a last
-/// step keeps its own statement, because it is then the subject of the explanation.
+/// Its cause stays if the catalog has a form that names the node, under the cause's key with `-named`. Without one, a
+/// last step keeps its own statement, because it is then the subject of the explanation.
 pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
     let Some(position) = descriptions.iter().position(|description| !description.step.violations.is_empty())
     else {

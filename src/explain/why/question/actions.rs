@@ -1,9 +1,9 @@
 //! Questions about what nodes did: in the steps on the screen, recently, and to reach their current state.
 //!
 //! Each `about_…` method of [`Survey`] returns the questions of one kind that the lab can offer now. A [`Question`]
-//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked. A [`ExplainedAction`] is a
-//! rule that a node followed in a step, with a question and its answer, such as a refused vote. It is a *surprise* if
-//! a learner is unlikely to have expected it.
+//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked. A
+//! [`ExplainedAction`] is a rule that a node followed in a step, with a question and its answer, such as a refused
+//! vote. It is a *surprise* if a learner is unlikely to have expected it.
 
 use super::{Part, Question, Survey};
 use crate::explain::why::action::ExplainedAction;
@@ -13,16 +13,16 @@ use crate::explain::why::{StateLocation, Subject};
 use crate::model::{Datum, Event, NodeId};
 use std::collections::BTreeSet;
 
-/// A deed is recent for this many steps per node, which is two rounds of requests and replies.
+/// An action is recent for this many steps per node, which is two rounds of requests and replies.
 const RECENT_STEPS_PER_NODE: u64 = 4;
-/// How many steps are searched for deeds.
+/// How many steps are searched for actions.
 const MAX_STEPS: u64 = 200;
 /// The rules with which a Paxos proposer picks its value, or ignores a promise because it has done so.
 const VALUE_PICKING_RULES: &[&str] = &["free-choice", "adopt-highest", "late-promise"];
 
 impl Survey<'_> {
-    /// The question about the steps that the screen explains: the deed that its words lead with, or else the last
-    /// surprise, a new leader, or the last deed.
+    /// The question about the steps that the screen explains: the action that its words lead with, or else the last
+    /// surprise, a new leader, or the last action.
     pub(super) fn about_screen(&mut self) -> Vec<Question> {
         // Logs that are given as the initial state, as in an exam, usually come with this question.
         if self.facts.step == 0 {
@@ -49,7 +49,7 @@ impl Survey<'_> {
         let oldest_first = actions.into_iter().rev().map(Question::from).collect();
         let mut groups = super::grouped(oldest_first);
 
-        // If a timeout led to the main deed, as it does to a new ballot, the question about that timeout stays too.
+        // If a timeout led to the main action, as it does to a new ballot, the question about that timeout stays too.
         let wanted = [main_part, timeout_part];
         groups.retain(|group| wanted.iter().any(|part| group.parts.contains(part)));
         groups
@@ -73,7 +73,7 @@ impl Survey<'_> {
         self.questions_for(actions)
     }
 
-    /// Like [`Survey::about_recent_deeds`], without the deeds of nodes that have since crashed.
+    /// Like [`Survey::about_recent_deeds`], without the actions of nodes that have since crashed.
     pub(super) fn about_remembered_actions(&mut self) -> Vec<Question> {
         let mut actions = self.actions_since(0);
         actions.retain(|action| !self.has_crashed_since(action));
@@ -87,7 +87,7 @@ impl Survey<'_> {
         moments.any(|moment| moment.event == Event::Crash(node))
     }
 
-    /// The deeds that gave a node's fields their current values, the newest first.
+    /// The actions that gave a node's fields their current values, the newest first.
     pub(super) fn about_state(&mut self, node: NodeId) -> Vec<Question> {
         if self.facts.down().contains(node) {
             return Vec::new();
@@ -100,7 +100,7 @@ impl Survey<'_> {
         writers.sort_unstable();
         writers.dedup();
 
-        // Each of those steps is represented by its last deed.
+        // Each of those steps is represented by its last action.
         let actions =
             writers.into_iter().rev().filter_map(|number| self.past.actions(number).pop()).collect();
         self.questions_for(actions)
@@ -121,7 +121,7 @@ impl Survey<'_> {
         Some(Question::new(text, part))
     }
 
-    /// The deeds from a step up to the present, the newest first.
+    /// The actions from a step up to the present, the newest first.
     fn actions_since(&mut self, first: u64) -> Vec<ExplainedAction> {
         let current = self.past.current_step();
         let first = first.max(current.saturating_sub(MAX_STEPS));
@@ -131,8 +131,8 @@ impl Survey<'_> {
         actions
     }
 
-    /// The questions for deeds, which come newest first. If a node did the same thing twice, the newer deed is meant. A
-    /// proposer's choice between two values has a question of its own.
+    /// The questions for actions, which come newest first. If a node did the same thing twice, the newer action is
+    /// meant. A proposer's choice between two values has a question of its own.
     fn questions_for(&self, actions: Vec<ExplainedAction>) -> Vec<Question> {
         let choices = self.about_other_proposals();
 
@@ -147,7 +147,7 @@ impl Survey<'_> {
     }
 }
 
-/// If a proposer correctly picked its value in this deed, the question among `choices` that is about that proposer.
+/// If a proposer correctly picked its value in this action, the question among `choices` that is about that proposer.
 fn choice_made_in<'a>(action: &ExplainedAction, choices: &'a [Question]) -> Option<&'a Question> {
     let reason = &action.reason;
     if reason.bug.is_some() || !VALUE_PICKING_RULES.contains(&reason.rule.name) {

@@ -23,7 +23,8 @@ fn servers_where(facts: &Facts, test: impl Fn(&MultiPaxos) -> bool) -> NodeSet {
     facts.nodes.iter().filter(|node| test(node.state_as())).map(|node| node.id).collect()
 }
 
-/// The acceptors that chose a slot's value and whose promises the newest proposer has counted, until it learns that value.
+/// The acceptors that chose a slot's value and whose promises the newest proposer has counted, until it learns that
+/// value.
 fn overlap(slot: u64, facts: &Facts) -> Option<Observation> {
     let (server, proposer) = running_proposers(facts).pop()?;
     if server.decided.contains_key(&slot) {

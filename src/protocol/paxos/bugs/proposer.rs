@@ -14,7 +14,7 @@ use crate::protocol::paxos::{Out, Paxos, Phase, Proposal, proposer, rules};
 use crate::protocol::{Effects, Protocol, World};
 
 /// The value that `adopt-nothing` proposes when no promise reports a proposal.
-pub(crate) const NOTHING_REPORTED: &str = "null";
+pub(crate) const VALUE_IF_NONE_REPORTED: &str = "null";
 
 impl Paxos {
     /// Replaces [`Paxos::handle_request`].
@@ -126,7 +126,7 @@ impl Paxos {
     fn wrong_value(&self, world: &World) -> Option<(&'static InjectedBug, Command)> {
         let Some((_, correct_value)) = &self.highest_reported else {
             if world.has_bug(&rules::ADOPT_NOTHING) {
-                return Some((&rules::ADOPT_NOTHING, NOTHING_REPORTED.into()));
+                return Some((&rules::ADOPT_NOTHING, VALUE_IF_NONE_REPORTED.into()));
             }
             return None;
         };

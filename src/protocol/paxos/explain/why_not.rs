@@ -7,20 +7,20 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
-//! - `If` gives a sentence about an [`EarlierEvent`] event, but only if there was one.
-//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
-//! - `Shows` adds an [`EarlierEvent`] event as evidence, without a sentence.
-//! - `ExplainedAction` says why a node acted as it did in an [`EarlierEvent`] event.
-//! - `Stopped` applies if a node is down or paused.
-//! - `Abandoned` applies if a client's request will never be answered.
-//! - `Message` says what became of the newest matching message.
-//! - `Because` includes the answer to another question.
-//! - `Trial` runs a copy of the cluster to see what it takes to reach a goal.
-//! - `Race` runs a copy of the cluster to see whether a goal is reached or lost first.
-//! - `First` uses the first of its alternatives that yields a sentence.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
+//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
+//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
+//! - `EventOnly` adds an [`EarlierEvent`] as evidence, without a sentence.
+//! - `ExplainedAction` says why a node acted as it did in an [`EarlierEvent`].
+//! - `DownOrPaused` applies if a node is down or paused.
+//! - `AbandonedRequest` applies if a client's request will never be answered.
+//! - `MessageFate` says what became of the newest matching message.
+//! - `OtherQuestion` includes the answer to another question.
+//! - `TrialRun` runs a copy of the cluster to see what it takes to reach a goal.
+//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
+//! - `FirstOf` uses the first of its alternatives that yields a sentence.
 
 use super::fields::{ACCEPTANCES, DECIDED, PROPOSAL};
 use super::grants::{ACCEPT_GRANT, PROMISE_GRANT, ungranted};

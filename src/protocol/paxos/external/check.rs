@@ -178,8 +178,8 @@ fn justifies(node: &Paxos, message: &Message) -> bool {
 
 /// The fields of the state that Paxos prescribes.
 fn required_state_fields(expected: &Paxos) -> Vec<&'static str> {
-    // The promise is included, so accepting must raise it. An acceptor that compares only with its promise would otherwise
-    // replace a proposal with an older one.
+    // The promise is included, so accepting must raise it. An acceptor that compares only with its promise would
+    // otherwise replace a proposal with an older one.
     let mut fields = vec!["accepted_ballot", "accepted_value", "promised", "decided"];
 
     // A node that knows the decision may stop proposing.

@@ -5,8 +5,8 @@
 //! both use these descriptions.
 //!
 //! A [`GrantKind`] names the type of the request (`asks`), the type of the reply (`grants`), and the reply's field that
-//! says yes or no (`flag`). A [`VoteCollection`] has an answer for each voter: it has agreed or refused, or the request or the
-//! reply is in flight.
+//! says yes or no (`flag`). A [`VoteCollection`] has an answer for each voter: it has agreed or refused, or the request
+//! or the reply is in flight.
 
 use crate::model::why_not::MessagePredicate;
 use crate::model::{

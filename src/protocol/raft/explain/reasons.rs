@@ -1,9 +1,9 @@
 //! Records the rule that a Raft server follows in each step, the values that it compared, and the fields that it read.
 //!
-//! `with` adds a value for the rule's sentence. `has` and `had` also name the field that holds it after or before the
-//! step, which lets `why` trace the value back to the event that wrote it.
+//! `with` adds a value for the rule's sentence. `with_new_value` and `with_old_value` also name the field that holds it
+//! after or before the step, which lets `why` trace the value back to the event that wrote it.
 //!
-//! `looks_at` and `looked_at` name a field in the same way, without adding a value. `with_text` replaces the rule's
+//! `reading_new` and `reading_old` name a field in the same way, without adding a value. `with_text` replaces the rule's
 //! usual sentence with that of a special case. The strings are the names of the placeholders in those sentences.
 
 use super::fields::{COMMIT, LEADER, LOG, MATCH, NEXT, ROLE, TERM, VOTE, VOTES};

@@ -180,7 +180,8 @@ impl Repair {
     }
 }
 
-/// Shows the repairs as rounds. Followers that have come equally far share one, which is stuck while they cannot be reached.
+/// Shows the repairs as rounds. Followers that have come equally far share one, which is stuck while they cannot be
+/// reached.
 pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<TrackedRound> {
     let is_stuck = |repair: &Repair| {
         !matches!(repair.phase, Phase::Confirmed(_))

@@ -1,8 +1,8 @@
 //! The history that Raft's guarantees and facts need.
 //!
 //! A guarantee such as "at most one leader per term" is about a whole run, but a server forgets its role in a crash and
-//! overwrites its vote and its entries. So [`record_change`] adds each vote, leader and applied entry to [`RaftRecord`], which no
-//! server can read. Primary-backup replication uses the same record for its writes.
+//! overwrites its vote and its entries. So [`record_change`] adds each vote, leader and applied entry to
+//! [`RaftRecord`], which no server can read. Primary-backup replication uses the same record for its writes.
 //!
 //! `committed` and `applied` are the same log unless servers have applied different entries. Then `committed` is the
 //! longest of their logs, and `applied` has the first entry that was applied at each index. `a.common(b)` is the
@@ -20,7 +20,7 @@ use std::sync::Arc;
 /// The votes, leaders and committed entries of a whole run.
 #[derive(Clone, Debug, Default)]
 pub struct RaftRecord {
-    /// The candidates that a node has voted for in a term, by [`key`].
+    /// The candidates that a node has voted for in a term, by [`epoch_node_key`].
     pub votes: SharedMap<NodeSet>,
     /// The nodes that have been leader, by term.
     pub leaders: SharedMap<NodeSet>,
@@ -76,7 +76,7 @@ fn hash_votes(votes: &SharedMap<NodeSet>, hasher: &mut RenamingHasher) {
     renamed_votes.hash(hasher);
 }
 
-/// The inverse of [`key`], which packs a term and the number of a voter into one number.
+/// The inverse of [`epoch_node_key`], which packs a term and the number of a voter into one number.
 fn term_and_voter(key: u64) -> Option<(u64, NodeId)> {
     const KEYS_PER_TERM: u64 = 16;
     let voter = NodeId::new((key % KEYS_PER_TERM) as u8)?;
@@ -88,7 +88,8 @@ pub fn raft_record(history: &SafetyHistory) -> &RaftRecord {
     history.record()
 }
 
-/// The entries that are committed in the paper's sense. [`RaftRecord::longest_applied`] has only those that a server has applied.
+/// The entries that are committed in the paper's sense. [`RaftRecord::longest_applied`] has only those that a server
+/// has applied.
 pub(crate) fn committed_log(history: &SafetyHistory) -> &Log {
     let applied = &raft_record(history).longest_applied;
     let replicated = &history.replication.committed;

@@ -31,8 +31,8 @@ impl Raft {
         }
     }
 
-    /// Ends the contact when this server starts an election, which a leadership transfer can cause before its timer fires.
-    /// Saved runs of the first format keep the contact.
+    /// Ends the contact when this server starts an election, which a leadership transfer can cause before its timer
+    /// fires. Saved runs of the first format keep the contact.
     pub(crate) fn end_contact_for_election(&mut self, world: &World) {
         if world.config.format >= RunFormat::V2 {
             self.expire_leader_contact();

@@ -88,8 +88,8 @@ impl Members {
     }
 }
 
-/// Sets the option `members` to the size of the cluster when the first change is requested, so that users need not set it.
-/// Saved runs of the first format need the option.
+/// Sets the option `members` to the size of the cluster when the first change is requested, so that users need not set
+/// it. Saved runs of the first format need the option.
 pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     let is_change = match event {
         Event::Request(_, command) => lists_servers(command, config),

@@ -80,7 +80,8 @@ impl Raft {
 
     /// ReadIndex: the read waits until a majority has answered a new round.
     fn read_with_index(&mut self, key: Command, request: u64, out: &mut Out) {
-        // `leader-local-read` skips the round. In older saved runs, it does not wait for the leader's first commit either.
+        // `leader-local-read` skips the round. In older saved runs, it does not wait for the leader's first commit
+        // either.
         let skips_round = out.world.has_bug(&rules::LEADER_LOCAL_READ)
             && (self.has_committed_own_term() || out.world.config.format < RunFormat::V4);
         if skips_round {

@@ -14,9 +14,9 @@ pub(super) struct FreeScheduler {
 }
 
 impl FreeScheduler {
-    /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent, unless
-    /// a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its protocol.
-    /// They also go before a timer that is [overdue](is_overdue).
+    /// The next event of the schedule. As in the lab's phases, messages arrive in the order in which they were sent,
+    /// unless a link is slow. Otherwise the twin's trail would look more tangled than the main run's, whatever its
+    /// protocol. They also go before a timer that is [overdue](is_overdue).
     pub fn next_event(self, twin: &dyn Simulation) -> Option<(Event, u64)> {
         let (scheduled, time) = twin.next_event()?;
         let keeps_order =

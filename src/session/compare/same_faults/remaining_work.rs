@@ -58,7 +58,8 @@ fn is_behind(node: &NodeFacts, leader: &NodeFacts) -> bool {
     })
 }
 
-/// Whether a leader has an entry that the replies to its next heartbeat can commit. In Raft, that must be one of its own term.
+/// Whether a leader has an entry that the replies to its next heartbeat can commit. In Raft, that must be one of its
+/// own term.
 fn awaits_acknowledgments(leader: &NodeFacts) -> bool {
     classify::has_open_slots(leader).unwrap_or_else(|| {
         leader

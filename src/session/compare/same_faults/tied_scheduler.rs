@@ -46,8 +46,8 @@ impl TiedScheduler<'_> {
         Ok(())
     }
 
-    /// The next event that need not wait for the main run. As in the lab's phases, timers wait for tied messages, unless one
-    /// fires in the main run or only slow links have tied messages.
+    /// The next event that need not wait for the main run. As in the lab's phases, timers wait for tied messages,
+    /// unless one fires in the main run or only slow links have tied messages.
     fn next_event(&self, twin: &dyn Simulation) -> Option<(Event, u64)> {
         if self.ties.is_empty() {
             return FreeScheduler { has_slow_links: self.has_slow_links }.next_event(twin);

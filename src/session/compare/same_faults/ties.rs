@@ -46,8 +46,8 @@ impl TiedMessages {
         TiedMessages { all: Vec::new(), slow_links }
     }
 
-    /// Adds the messages that were in flight before `step`, and were sent in `first_step` or later. `twin_step` translates a
-    /// step number of the main run.
+    /// Adds the messages that were in flight before `step`, and were sent in `first_step` or later. `twin_step`
+    /// translates a step number of the main run.
     pub fn add_messages(
         &mut self,
         main: &dyn Simulation,
@@ -75,7 +75,8 @@ impl TiedMessages {
         }
     }
 
-    /// Ties a message of the twin to the last free one of the earliest step that fits. The newest messages must come first.
+    /// Ties a message of the twin to the last free one of the earliest step that fits. The newest messages must come
+    /// first.
     pub fn tie_twin_message(&mut self, message: &dyn AnyEnvelope) {
         let link = link_of(message);
         let fits =
@@ -136,9 +137,10 @@ impl TiedMessages {
 
     /// The messages that arrive just before a partner does, in their order.
     ///
-    /// One message of Raft stands for several of Multi-Paxos: an Append carries the earlier entries, and its reply confirms
-    /// them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which also keeps each
-    /// broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own copy.
+    /// One message of Raft stands for several of Multi-Paxos: an Append carries the earlier entries, and its reply
+    /// confirms them too. So the earlier messages on the link come first, and the replies to earlier broadcasts, which
+    /// also keeps each broadcast in one row of the trail. A proposer's own reply counts first, like a leader's own
+    /// copy.
     fn forerunners(&self, partner: MessageId, twin: &dyn Simulation) -> Vec<MessageId> {
         let flights = twin.messages_in_flight();
         let messages = flights.iter().map(|flight| &*flight.message);

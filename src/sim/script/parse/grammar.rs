@@ -378,7 +378,7 @@ pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     let last_node = NodeId::all(nodes).next_back();
     let error =
         Diagnostic::about_word("error.node", name).of_kind(ErrorKind::UnknownNode).with("last", last_node);
-    Err(Diagnostic { suggestion: intended_node(name, nodes), ..error })
+    Err(Diagnostic { suggestion: intended_node(name, nodes).map(Box::from), ..error })
 }
 
 /// Finds an injected bug by name.

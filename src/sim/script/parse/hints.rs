@@ -40,7 +40,7 @@ pub(super) fn with_syntax(mut error: Diagnostic, verb: Word<'_>, arguments: &str
         // This suggestion replaces the list of verbs and the examples.
         let arguments_of_error = &mut error.message.arguments;
         arguments_of_error.retain(|(name, _)| !["all", "syntax"].contains(name));
-        return Diagnostic { suggestion: Some(format!("run {arguments}")), ..error };
+        return Diagnostic { suggestion: Some(format!("run {arguments}").into()), ..error };
     }
 
     // These errors say what is wrong with a word, but not what the command should look like.

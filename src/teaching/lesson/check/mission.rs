@@ -1,5 +1,5 @@
-//! Checks a [mission](crate::teaching::lesson::mission): its solution reaches the goals in order with commands that a learner may
-//! use, waiting does not, and each goal fits into its row of the lab.
+//! Checks a [mission](crate::teaching::lesson::mission): its solution reaches the goals in order with commands that a
+//! learner may use, waiting does not, and each goal fits into its row of the lab.
 
 use super::Checker;
 use crate::model::{Facts, UiText};

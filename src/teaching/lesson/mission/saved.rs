@@ -8,8 +8,8 @@ const KEY_PREFIX: &str = "mission-";
 
 #[derive(Default, Serialize, Deserialize)]
 pub(crate) struct SavedMission {
-    /// How often the mission had been completed or started afresh before. A later play replaces an earlier one, however far
-    /// that came.
+    /// How often the mission had been completed or started afresh before. A later play replaces an earlier one, however
+    /// far that came.
     #[serde(default)]
     pub play: u32,
     /// The number of goals that were reached in order.

@@ -1,9 +1,9 @@
 //! Looks for a [`WinningScript`] to the next ending of a mission.
 //!
 //! The author gives one [`Solution`] for each ending. The search tries their suffixes, with the author's nodes and then
-//! with the learner's in the same roles, and skips the commands that are impossible. It begins in the learner's state, and
-//! then goes back through their run phase by phase. The limits count events, not time, so the result is the same on every
-//! machine.
+//! with the learner's in the same roles, and skips the commands that are impossible. It begins in the learner's state,
+//! and then goes back through their run phase by phase. The limits count events, not time, so the result is the same on
+//! every machine.
 //!
 //! A way for the goal on the screen is preferred to one for the other ending. Finally, the way loses the restarts,
 //! requests and timeouts that it can do without.
@@ -354,8 +354,8 @@ impl<'a> Search<'a> {
         simpler.filter(|simpler| simpler.ending == way.ending).unwrap_or(way)
     }
 
-    /// The way without the kills that it does not need. If the learner has already killed the author's victim, another node
-    /// gets that role. The kill of a leader stays, or else the next timeout would depose a healthy one.
+    /// The way without the kills that it does not need. If the learner has already killed the author's victim, another
+    /// node gets that role. The kill of a leader stays, or else the next timeout would depose a healthy one.
     async fn sparing_bystanders(&mut self, from: &Position, mut way: WinningScript) -> WinningScript {
         let leader = from.sim.facts().newest_leader().map(|leader| leader.id);
         for index in (0..way.script.len()).rev() {
@@ -430,7 +430,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// In a way, `Each` lists the arrivals of a `settle` in another order.
+/// In a way, `AtEachNode` lists the arrivals of a `settle` in another order.
 fn lets_all_arrive(command: &ScriptCommand) -> bool {
     matches!(command, ScriptCommand::Settle | ScriptCommand::AtEachNode(_))
 }

@@ -1,7 +1,7 @@
 //! The errors of a lesson's commands, which must name their nodes.
 //!
-//! A session resolves `kill all`, `kill leader` and `transfer n2` by the state of its run. A lesson is parsed before it is
-//! played, so it cannot use these forms, and its errors must not recommend them.
+//! A session resolves `kill all`, `kill leader` and `transfer n2` by the state of its run. A lesson is parsed before it
+//! is played, so it cannot use these forms, and its errors must not recommend them.
 
 use crate::model::{Diagnostic, Facts, NodeSet};
 use crate::sim::parse::{CommandWords, Grammar, canonical_verb, parse};

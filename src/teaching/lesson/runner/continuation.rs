@@ -1,4 +1,5 @@
-//! After an exercise or a mission, the lesson continues from its own solution. The learner must not take that for their run.
+//! After an exercise or a mission, the lesson continues from its own solution. The learner must not take that for their
+//! run.
 
 use super::Runner;
 use crate::diagram::Diagram;

@@ -3,7 +3,7 @@
 //! Usually it is a checkpoint of the lesson's own run. During an exercise it is the state of the learner's run, which
 //! stays on the screen for the conclusion if the conclusion is true of it.
 //!
-//! A *checkpoint* is the state after a *beat*, which is a few commands with one sentence. A `Film` page animates one
+//! A *checkpoint* is the state after a *beat*, which is a few commands with one sentence. An `Animation` page animates one
 //! beat. The learner's run is their [`LearnerRun`]. A *claim* is an expression that proves a sentence.
 
 use super::{AnimationRange, LearnerRun, Page, Runner};

@@ -289,8 +289,8 @@ impl Runner {
         remaining_moves.first()
     }
 
-    /// Whether a way that was found from the learner's state has a move with this verb. After a mistake, that can be a move
-    /// which the author's solution lacks.
+    /// Whether a way that was found from the learner's state has a move with this verb. After a mistake, that can be a
+    /// move which the author's solution lacks.
     pub(crate) fn way_needs(&self, verb: &str) -> bool {
         let Some(guidance) = &self.progress().guidance else { return false };
 

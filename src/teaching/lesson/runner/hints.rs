@@ -1,8 +1,8 @@
 //! The hints of an exercise, and its solution.
 //!
 //! The author's hints come first, one after another. They describe the author's solution, and say so once that no longer
-//! wins. Only after a loss do they say to go back. A learner who has moved, and has not lost, then gets the next move from
-//! their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
+//! wins. Only after a loss do they say to go back. A learner who has moved, and has not lost, then gets the next move
+//! from their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
 
 use super::{Page, Runner};
 use crate::teaching::lesson::markup::{Block, Span, paragraph};

@@ -5,10 +5,11 @@
 //!
 //! An item's role is its [`TextRole`]:
 //!
-//! - `Say` is a question or a heading, `Tell` prose, `Was` gray text from before, and `Keep` a conclusion.
-//! - `Open` is an option that can be chosen. After the answer, an option is the learner's `Answer`, the `Right` one, or
-//!   `Past`.
-//! - `Aim` is a condition that an exercise asks the learner to reach.
+//! - `Important` is a question or a heading, `Explanation` prose, `Earlier` gray text from before, and `Conclusion` a
+//!   conclusion.
+//! - `OpenOption` is an option that can be chosen. After the answer, an option is the learner's `Answer`, the `Right`
+//!   one, or `OtherOption`.
+//! - `Condition` is a condition that an exercise asks the learner to reach.
 
 use super::{Page, Runner};
 use crate::i18n::Language;

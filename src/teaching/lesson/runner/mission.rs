@@ -1,4 +1,5 @@
-//! The learner's turn in a [mission](crate::teaching::lesson::mission): its goals, its misses, and the way back to its start.
+//! The learner's turn in a [mission](crate::teaching::lesson::mission): its goals, its misses, and the way back to its
+//! start.
 
 use super::{Page, Runner};
 use crate::model::{Facts, UiText};

@@ -3,7 +3,7 @@
 //! Each text is filled with the facts of the state in which it is read: a question with those before its beats, and a
 //! caption with those after its beat.
 //!
-//! A *beat* is a few commands with a sentence, its *caption*. A task's pages are its `Text`, a `Film` that animates
+//! A *beat* is a few commands with a sentence, its *caption*. A task's pages are its `Text`, an `Animation` that animates
 //! each beat, the learner's `LearnerRun` in an exercise, and the `Answer` with the conclusion. `Exam` and `End` close the
 //! lesson.
 
@@ -63,8 +63,8 @@ impl Paragraph {
 }
 
 impl Runner {
-    /// The current text. The [options](Runner::options) of a question and the [aims](Runner::conditions) of an exercise are
-    /// separate.
+    /// The current text. The [options](Runner::options) of a question and the [aims](Runner::conditions) of an exercise
+    /// are separate.
     pub fn text(&self) -> Vec<Paragraph> {
         let mut paragraphs = Vec::from_iter(self.opening_paragraph());
         match self.page {

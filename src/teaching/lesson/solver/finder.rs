@@ -252,8 +252,8 @@ impl<'a> Finder<'a> {
         self.try_script(from, &self.to_script(from, rest)).await
     }
 
-    /// The learner may have taken a detour that rejoins a solution somewhere. If that needs a move which the task does not
-    /// offer, a way that the search finds is preferred.
+    /// The learner may have taken a detour that rejoins a solution somewhere. If that needs a move which the task does
+    /// not offer, a way that the search finds is preferred.
     async fn rejoin_or_search(&self, from: &dyn Simulation) -> Finding {
         match self.try_suffixes(from).await {
             Some(way) if self.offers(&way) => Finding::Way(way),

@@ -1,5 +1,5 @@
-//! Follows a [mission](crate::teaching::lesson::mission) in the lab: ticks off its goals, says what earns no credit, and undoes
-//! a miss.
+//! Follows a [mission](crate::teaching::lesson::mission) in the lab: ticks off its goals, says what earns no credit,
+//! and undoes a miss.
 
 use super::{MissionStatus, Stage};
 use crate::i18n::MessageCatalog;

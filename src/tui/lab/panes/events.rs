@@ -112,8 +112,8 @@ impl Lab {
         arriving.min_by_key(|flight| flight.due).map(|flight| Target::Message(flight.message.id()))
     }
 
-    /// The message that `space` delivers in place of the event that is due next: a heartbeat timer, or a message that cannot
-    /// arrive. A message must not escape a slow or lossy link that way.
+    /// The message that `space` delivers in place of the event that is due next: a heartbeat timer, or a message that
+    /// cannot arrive. A message must not escape a slow or lossy link that way.
     pub(crate) fn overtaking_message(&self) -> Option<Target> {
         let (next, _) = self.session.cluster().next_event()?;
         if matches!(next, Event::Timeout(_, timer, _) if timer.is_heartbeat) {

@@ -31,7 +31,7 @@ pub struct Related {
     pub moment: MomentId,
     /// What connects the two events.
     pub description: Vec<UiText>,
-    /// The account of that event, if it is evidence.
+    /// The description of that event, if it is evidence.
     pub(crate) step_description: Option<StepDescription>,
 }
 
@@ -43,7 +43,7 @@ pub struct Explained {
     pub moment: Option<MomentId>,
     /// The explained step, or `None` at the start of the run.
     pub step: Option<Arc<Step>>,
-    /// The account of that step, once its links are known.
+    /// The description of that step, once its links are known.
     pub(crate) step_description: Option<StepDescription>,
     pub links: Vec<Related>,
 }

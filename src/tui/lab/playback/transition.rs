@@ -7,7 +7,7 @@
 use super::motion::Motion;
 use crate::model::{Event, Facts};
 use crate::sim::history::MomentId;
-use crate::sim::history::bookmark::Bookmark;
+use crate::sim::history::bookmark::HistoryPosition;
 use crate::tui::lab::cache::Cache;
 use crate::tui::lab::picture::map::HeldLanes;
 use crate::tui::lab::selection::Selection;
@@ -26,7 +26,7 @@ const OTHER_STEPS: Duration = Duration::from_millis(400);
 /// The parts of the lab that differ at an earlier step.
 #[derive(Debug)]
 pub(crate) struct EarlierView {
-    position: Bookmark,
+    position: HistoryPosition,
     facts: Arc<Facts>,
     cache: Cache,
     selection: Selection,
@@ -59,7 +59,7 @@ impl Lab {
             return None;
         }
         Some(EarlierView {
-            position: Bookmark::of(self.session.history()),
+            position: HistoryPosition::of(self.session.history()),
             facts: self.facts.clone(),
             cache: Cache { hint: None, ..self.cache.clone() },
             selection: Selection { event: None, previews_node: false, ..self.selection },

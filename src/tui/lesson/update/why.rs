@@ -1,7 +1,7 @@
 //! The `w` key in a lesson, which explains the events of the current page, from the last one backward.
 //!
-//! An event is a step of the run, such as the delivery of a message. Its *account* says what the node did and by which
-//! rule. A page may play many events, so only those that have changed the diagram are offered.
+//! An event is a step of the run, such as the delivery of a message. Its *description* says what the node did and by
+//! which rule. A page may play many events, so only those that have changed the diagram are offered.
 
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::{Diagram, Visibility};

@@ -141,7 +141,8 @@ impl Lanes<'_, '_> {
         Span { tail, head: if ends_on_lane { lane } else { short_of(lane) } }
     }
 
-    /// The wall at which an arrow ends. If another message of the row passes that wall, their shared line cannot end there.
+    /// The wall at which an arrow ends. If another message of the row passes that wall, their shared line cannot end
+    /// there.
     fn wall_at_end(&self, arrow: &Arrow<'_>, group: &MessageGroup<'_>) -> Option<u16> {
         let wall = self.wall_before(arrow)?;
         let passes = |other: &Arrow<'_>| {

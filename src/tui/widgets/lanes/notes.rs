@@ -92,7 +92,8 @@ impl Lanes<'_, '_> {
         true
     }
 
-    /// The sizes of all groups in each form, such as `minority`, `2 of 5` and `2`. All sizes of a form count the same thing.
+    /// The sizes of all groups in each form, such as `minority`, `2 of 5` and `2`. All sizes of a form count the same
+    /// thing.
     fn size_forms(&self) -> Vec<Vec<String>> {
         let MapScene { table, diagram, .. } = self.scene.map;
         let size_of = |group: &usize| size_text(table, self.seats.len(), diagram.groups[*group]);

@@ -1,7 +1,7 @@
 //! The messages on a map: a line for each link in use, and on it the label of its first message.
 //!
-//! A message that cannot arrive is faint, and its line ends with a cross at the partition. Where a label has no room, an arrow on
-//! the line shows the direction. While messages move, each is a dot, and its label follows it.
+//! A message that cannot arrive is faint, and its line ends with a cross at the partition. Where a label has no room,
+//! an arrow on the line shows the direction. While messages move, each is a dot, and its label follows it.
 //!
 //! A *card* is the box of a node, and a *spot* an area in which a label could go. Room is short, so each label has
 //! several forms, such as `Append(t2, x=1) →` and `Append →`, and the longest one that finds a spot is drawn.
@@ -64,7 +64,8 @@ impl Link<'_> {
         self.from == self.to
     }
 
-    /// Whether an arrow shows the direction if there is no label. A moving message shows it by its dot, and a loop has none.
+    /// Whether an arrow shows the direction if there is no label. A moving message shows it by its dot, and a loop has
+    /// none.
     fn needs_arrow(&self) -> bool {
         let is_at_rest = self.first().progress.is_none();
         self.first().is_lost || (!self.is_undeliverable() && is_at_rest && !self.is_loop())
@@ -86,7 +87,8 @@ impl<'a> Map<'a, '_> {
         let selected = self.scene.selected_message;
         let mut flights = self.scene.messages.clone();
         flights.retain(|flight| self.seat(flight.message.from).is_some());
-        // On each link, the label goes to the selected message, or else to one that moves, or else to one that can arrive.
+        // On each link, the label goes to the selected message, or else to one that moves, or else to one that can
+        // arrive.
         flights.sort_by_key(|flight| {
             let is_selected = Some(flight.message.id) == selected;
             (Reverse(is_selected), Reverse(flight.progress.is_some()), Reverse(flight.message.arrives))
@@ -116,8 +118,8 @@ impl<'a> Map<'a, '_> {
         links
     }
 
-    /// The number of dots that messages travel if they do not arrive: up to the partition, or two thirds of the way if they
-    /// are dropped, or else all the way.
+    /// The number of dots that messages travel if they do not arrive: up to the partition, or two thirds of the way if
+    /// they are dropped, or else all the way.
     fn dots_before_loss(&self, link: &Link<'_>) -> usize {
         let is_receiver_up = self.scene.diagram.card(link.to).is_some_and(|card| card.up);
         if link.crosses_partition {
@@ -342,7 +344,8 @@ impl<'a> Map<'a, '_> {
         forms
     }
 
-    /// The name of a link's only message with the value that it carries, such as `Propose Y`, if the catalog has that form.
+    /// The name of a link's only message with the value that it carries, such as `Propose Y`, if the catalog has that
+    /// form.
     fn gist(&self, link: &Link<'_>) -> Option<String> {
         let label = &link.first().message.label;
         let key = format!("{}-gist", label.key);
@@ -417,7 +420,8 @@ impl<'a> Map<'a, '_> {
         }
     }
 
-    /// Puts a cross where the partition stops a link's messages. Without it, their line would look like a part of that one.
+    /// Puts a cross where the partition stops a link's messages. Without it, their line would look like a part of that
+    /// one.
     fn mark_blocked_end(&mut self, link: &Link<'_>) {
         if link.ends_at_partition()
             && let Some(end) = link.path.last().map(|dot| dot.cell())

@@ -3,7 +3,7 @@
 //! Nodes never move. The line is straight if one fits between the cards, and otherwise keeps the same distance from the
 //! cards on both sides. If the members of a group are not neighbors on the ring, the cards have letters instead.
 //!
-//! A *card* is the box of a node, and its *seat* is where it stands. Lines are made of Braille *dots*, of which a cell
+//! A *card* is the box of a node. Lines are made of Braille *dots*, of which a cell
 //! has two across and four down. A *spot* is an area of one row in which a label could go.
 
 use super::lines::{Dot, Lines, Owners, Stroke, between};
@@ -213,7 +213,7 @@ impl Partition {
     }
 }
 
-/// The direction of a seat from the center of the ring, in radians.
+/// The direction of a card from the center of the ring, in radians.
 fn angle(card_area: &Seat, center: Dot) -> f32 {
     let middle = Dot::middle_of(card_area.area);
     (f32::from(middle.y) - f32::from(center.y)).atan2(f32::from(middle.x) - f32::from(center.x))

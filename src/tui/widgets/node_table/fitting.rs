@@ -2,7 +2,8 @@
 //!
 //! If a log does not fit, it gives way in this order:
 //!
-//! 1. Entries on which the nodes agree shrink, the oldest first: to their terms in Raft, and to their values in Multi-Paxos.
+//! 1. Entries on which the nodes agree shrink, the oldest first: to their terms in Raft, and to their values in
+//!    Multi-Paxos.
 //! 2. The oldest of those scroll out of view.
 //! 3. All entries shrink, as in Figure 7 of the Raft paper, and those around the *focus* stay in view.
 

@@ -1,4 +1,5 @@
-//! Checks what an answer says about the election or ballot before a repeated timeout against the trace, and that it is said.
+//! Checks what an answer says about the election or ballot before a repeated timeout against the trace, and that it is
+//! said.
 
 use super::runs::{self, Run};
 use super::timeouts::{self, checked_causes, play, timer_start, under_random_faults};

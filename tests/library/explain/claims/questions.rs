@@ -287,8 +287,8 @@ fn has_effect(rule: &str, step: &Step) -> Option<bool> {
     })
 }
 
-/// Whether the reason that is given for a deed is true of its step; `None` if the sentence is of another kind. Most reasons
-/// only repeat values that the node compared. These checks cover what a sentence adds to them.
+/// Whether the reason that is given for a deed is true of its step; `None` if the sentence is of another kind. Most
+/// reasons only repeat values that the node compared. These checks cover what a sentence adds to them.
 pub fn reason_holds(claim: &Claim<'_>) -> Option<bool> {
     claim.text.key.strip_prefix("rule.because.")?;
     let run = claim.run;

@@ -1,7 +1,8 @@
 //! Seeded keys play every page, exercise and mission at 80x24, as a learner does who leaves the author's solution.
 //!
 //! A [`Player`] checks each key and each screen against the [rules](rule::Rule). This file chooses the keys.
-//! `SYNOD_MONKEY_SEED` and `SYNOD_LESSON_RUNS` choose other runs, and `SYNOD_LESSON` the lessons whose id contains its text.
+//! `SYNOD_MONKEY_SEED` and `SYNOD_LESSON_RUNS` choose other runs, and `SYNOD_LESSON` the lessons whose id contains its
+//! text.
 
 use crate::common::random::Rng;
 use crate::common::seeds::{Seed, Tally};

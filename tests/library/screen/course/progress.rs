@@ -1,4 +1,5 @@
-//! The course on the screen: the position, the scores, the choice between its parts, the closing page and the optional chapters.
+//! The course on the screen: the position, the scores, the choice between its parts, the closing page and the optional
+//! chapters.
 
 use crate::screen::app::touch;
 use crate::screen::course::lesson::{NORMAL, home, screen};

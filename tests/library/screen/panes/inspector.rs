@@ -1,4 +1,4 @@
-//! The inspector by key, by tap and with a screen reader. `session/claims/inspector.rs` checks that it is right.
+//! The inspector by key, by tap and with a screen reader. `explain/claims/inspector.rs` checks that it is right.
 
 use crate::screen::app::touch;
 use crate::screen::course::lesson;

@@ -161,7 +161,8 @@ fn tracker_and_table_agree_with_the_facts() {
         }
         assert!(counts > 0 || seed > 1, "{name}: no count was checked");
 
-        // Stepping through the run gives the same trail as jumping. Both end with a step, so that their words are the same.
+        // Stepping through the run gives the same trail as jumping. Both end with a step, so that their words are the
+        // same.
         let steps = run.facts().step.min(by_tier(20, 120));
         let mut app = app(run, Language::En);
         let lab = app.screens.lab_mut().unwrap();

@@ -1,4 +1,4 @@
-//! The trail as it is drawn. `session/claims/steps/trail.rs` checks its rows against random runs.
+//! The trail as it is drawn. `explain/claims/steps/trail.rs` checks its rows against random runs.
 
 use crate::screen::driver::press;
 use crate::screen::harness::{

@@ -1,4 +1,5 @@
-//! The rules against false screens fail on a screen that has been tampered with, but not on one that only lacks something.
+//! The rules against false screens fail on a screen that has been tampered with, but not on one that only lacks
+//! something.
 
 use super::frame::{Frame, RawRun, Shown};
 use super::rule::Verdict;

@@ -1,4 +1,5 @@
-//! Turns the [EDN forms](super::super::edn) in the operations of a Jepsen history into the texts that the checker compares.
+//! Turns the [EDN forms](super::super::edn) in the operations of a Jepsen history into the texts that the checker
+//! compares.
 //!
 //! A string normally loses its quotes. But the number `4` and the string `"4"` are different values, so if a history
 //! has both, the string keeps them. That is why this needs the whole history.

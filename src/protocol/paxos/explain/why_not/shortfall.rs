@@ -6,9 +6,9 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `Stopped` applies if a node is down or paused.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `DownOrPaused` applies if a node is down or paused.
 //! - `LostDisk` applies if a node's disk was wiped or restored.
 
 use crate::model::overview::AwaitedNodes;
@@ -171,8 +171,8 @@ pub(super) fn acceptances_by_ballot<V: PartialEq + Clone>(
     acceptances
 }
 
-/// The ballot of the proposal that an acceptor has stored, in a slot if one is given. It is read from the node's facts, so
-/// that it works for both protocols.
+/// The ballot of the proposal that an acceptor has stored, in a slot if one is given. It is read from the node's facts,
+/// so that it works for both protocols.
 fn stored_ballot(node: &NodeFacts, slot: Option<u64>) -> Option<Ballot> {
     let Some(slot) = slot else { return as_ballot(&node.field("accepted_ballot")?) };
 

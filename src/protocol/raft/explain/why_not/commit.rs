@@ -6,22 +6,22 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `IfCorrect` gives a sentence that holds only if no node has broken a rule or lost its disk.
-//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
-//! - `If` gives a sentence about an [`EarlierEvent`] event, but only if there was one.
-//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
-//! - `Shows` adds an [`EarlierEvent`] event as evidence, without a sentence.
-//! - `Stopped` applies if a node is down or paused.
-//! - `Apart` applies if two nodes cannot reach each other.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `TextIfAssumptionsHold` gives a sentence that holds only if no node has broken a rule or lost its disk.
+//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
+//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
+//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
+//! - `EventOnly` adds an [`EarlierEvent`] as evidence, without a sentence.
+//! - `DownOrPaused` applies if a node is down or paused.
+//! - `Disconnected` applies if two nodes cannot reach each other.
 //! - `LostDisk` applies if a node's disk was wiped or restored.
-//! - `Requests` says what became of the matching requests, if any were sent.
-//! - `Asked` says what holds up the newest matching request, or how it was answered.
-//! - `Sent` passes the newest matching message to a function that finds more obstacles.
-//! - `Because` includes the answer to another question.
-//! - `Race` runs a copy of the cluster to see whether a goal is reached or lost first.
-//! - `First` uses the first of its alternatives that yields a sentence.
+//! - `MatchingRequestsFate` says what became of the matching requests, if any were sent.
+//! - `MessageFateAndResponse` says what holds up the newest matching request, or how it was answered.
+//! - `FromSentMessage` passes the newest matching message to a function that finds more obstacles.
+//! - `OtherQuestion` includes the answer to another question.
+//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
+//! - `FirstOf` uses the first of its alternatives that yields a sentence.
 
 use super::{COMMITTED, LENGTH_BUGS, in_term, leader_in_term, running, server, servers, with_count};
 use crate::model::why_not::why_not_granted;
@@ -302,7 +302,8 @@ fn why_entry_is_missing(raft: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle>
     obstacles
 }
 
-/// Why a leader has not committed an entry that it has: the entry is from an earlier term, or acknowledgments are missing.
+/// Why a leader has not committed an entry that it has: the entry is from an earlier term, or acknowledgments are
+/// missing.
 fn why_leader_waits(leader: &Raft, index: u64, facts: &Facts) -> Vec<Obstacle> {
     // If a bug commits by log lengths, the answer can only point to the leader's last decision.
     let last_decision = EarlierEvent::FollowedRule(leader.id, &COMMIT_RULES, ROLE.whole());
@@ -360,8 +361,8 @@ fn actual_holders(leader: &Raft, index: u64, facts: &Facts) -> NodeSet {
     voters.filter(|voter| voter.disk.log.digest_at(index) == digest).map(|voter| voter.id).collect()
 }
 
-/// Why a follower has not committed an entry that it has: its leader is gone, has not committed it either, or has not told
-/// the follower.
+/// Why a follower has not committed an entry that it has: its leader is gone, has not committed it either, or has not
+/// told the follower.
 fn why_follower_waits(raft: &Raft, index: u64, leader: NodeId, facts: &Facts) -> Vec<Obstacle> {
     let node = raft.id;
     let Some(leader_state) = leader_in_term(facts, leader, raft.term()) else {

@@ -6,16 +6,16 @@
 //! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
 //! words those that apply:
 //!
-//! - `Says` gives a sentence.
-//! - `Voters` says where each node stands that a round is waiting for.
-//! - `At` gives a sentence with the step of an [`EarlierEvent`] event as its evidence.
-//! - `Names` gives a sentence that mentions the step of an [`EarlierEvent`] event.
-//! - `Shows` adds an [`EarlierEvent`] event as evidence, without a sentence.
-//! - `Stopped` applies if a node is down or paused.
-//! - `Apart` applies if two nodes cannot reach each other.
-//! - `Refused` says what became of a node's newest request.
-//! - `Election` passes the result of a trial election to a function that finds more obstacles.
-//! - `First` uses the first of its alternatives that yields a sentence.
+//! - `Text` gives a sentence.
+//! - `AwaitedVoters` says where each node stands that a round is waiting for.
+//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
+//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
+//! - `EventOnly` adds an [`EarlierEvent`] as evidence, without a sentence.
+//! - `DownOrPaused` applies if a node is down or paused.
+//! - `Disconnected` applies if two nodes cannot reach each other.
+//! - `NewestRequestFate` says what became of a node's newest request.
+//! - `TrialElection` passes the result of a trial election to a function that finds more obstacles.
+//! - `FirstOf` uses the first of its alternatives that yields a sentence.
 //!
 //! A [`TrialElection`] holds up to three results: the `first` election, the `last` one, which is a second try if the
 //! first was lost, and a `later` one after the timers of the other servers have fired.

@@ -71,7 +71,8 @@ impl Finder<'_> {
         }
     }
 
-    /// The events of each remedy. The first ones repair the learner's crashes and cuts, and the others follow that repair.
+    /// The events of each remedy. The first ones repair the learner's crashes and cuts, and the others follow that
+    /// repair.
     fn remedies(&self, from: &dyn Simulation) -> Vec<Vec<Event>> {
         let facts = from.facts();
         let down_at_start = self.exercise.start.facts().down();

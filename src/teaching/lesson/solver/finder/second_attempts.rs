@@ -1,7 +1,8 @@
 //! Looks for a way by applying the author's idea again, after its first chance has passed.
 //!
-//! A second attempt may need a *prelude*, such as a new heartbeat or election, and other nodes may have to play the parts.
-//! It ignores the messages that the first attempt has left in flight. Such a way is usually too long for a search.
+//! A second attempt may need a *prelude*, such as a new heartbeat or election, and other nodes may have to play the
+//! parts. It ignores the messages that the first attempt has left in flight. Such a way is usually too long for a
+//! search.
 
 use super::{Finder, Outcome, Trial};
 use crate::model::{AnyInFlight, Event, MessageId, NodeId};

@@ -1,7 +1,7 @@
 //! What several Raft questions read from a node's own state and from the arriving message.
 //!
-//! The conditions of the questions restate the rules of Figure 2 independently of the protocol's handlers, and tests check
-//! that the two agree.
+//! The conditions of the questions restate the rules of Figure 2 independently of the protocol's handlers, and tests
+//! check that the two agree.
 
 use crate::model::{Datum, Field, NodeSet};
 use crate::protocol::raft::fields;

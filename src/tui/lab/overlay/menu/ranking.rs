@@ -1,5 +1,5 @@
-//! Filters the items of a menu by what was typed. The [search](crate::teaching::lesson::index) ranks them, and [`Tier`] adds what
-//! matters only in a menu.
+//! Filters the items of a menu by what was typed. The [search](crate::teaching::lesson::index) ranks them, and [`Tier`]
+//! adds what matters only in a menu.
 
 use super::{MenuItem, options, palette};
 use crate::i18n::{Language, MessageCatalog};
@@ -100,7 +100,8 @@ pub fn matching(
     listed.into_iter().map(|(_, item)| item).collect()
 }
 
-/// The action or option that the single words of a short phrase point to. A word counts for less the more of them it names.
+/// The action or option that the single words of a short phrase point to. A word counts for less the more of them it
+/// names.
 fn best_by_words(
     items: &[MenuItem],
     main_items: usize,

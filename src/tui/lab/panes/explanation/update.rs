@@ -1,7 +1,7 @@
 //! The pane with the full explanation: asks questions, follows links to other events, and returns from them.
 //!
-//! The pane is `Pane::Explanation`. It works like a browser. Each explanation that is opened pushes the one before it onto a
-//! stack, and `esc` returns to that one.
+//! The pane is `Pane::Explanation`. It works like a browser. Each explanation that is opened pushes the one before it
+//! onto a stack, and `esc` returns to that one.
 
 use super::{Explained, Explanation};
 use crate::explain::why::question::Question;

@@ -1,9 +1,9 @@
-//! Shows the account of the last key: its explanation below the picture, and all of it, with its causes and effects, in a
-//! pane.
+//! Shows the description of the last key: its explanation below the picture, and all of it, with its causes and
+//! effects, in a pane.
 //!
-//! An [`StepDescription`] lists what a node did in one step, as *statements*, each with the rule of the paper that it followed.
-//! The *explanation* is a few sentences chosen from it. The pane can also show the answer to a question that the user
-//! has asked, with *links* to the steps that are its evidence, causes or effects.
+//! A [`StepDescription`] lists what a node did in one step, as *statements*, each with the rule of the paper that it
+//! followed. The *explanation* is a few sentences chosen from it. The pane can also show the answer to a question that
+//! the user has asked, with *links* to the steps that are its evidence, causes or effects.
 
 use super::{Related, Relation};
 use crate::explain::step::{Explanation, Statement, StepDescription, Weight};
@@ -195,7 +195,7 @@ fn start_advice(cx: Context<'_>) -> String {
     cx.catalog.fill(key, &[("node", next_node.into())])
 }
 
-/// The whole account of a step: each thing that its node did with the source of the rule, the main one in bold.
+/// The whole description of a step: each thing that its node did with the source of the rule, the main one in bold.
 fn description_spans(description: &StepDescription, cx: Context<'_>) -> Spans {
     let Context { theme, catalog, .. } = cx;
     let mut spans = Spans::new();
@@ -295,7 +295,7 @@ fn add_start(cx: Context<'_>, rows: &mut TextRows) {
     }
 }
 
-/// Adds the account of the explained step. After an answer, the step is its evidence.
+/// Adds the description of the explained step. After an answer, the step is its evidence.
 fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
     let Context { theme, catalog, lab } = cx;
     let shown = &lab.explanation.explained;
@@ -303,7 +303,7 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
         add_heading(cx, &catalog.fill("pane.evidence-step", &[("moment", step.number.into())]), rows);
     }
 
-    // The account of the explained step is cached.
+    // The description of the explained step is cached.
     let Some(description) = shown.step_description.as_ref().or(lab.cache.narration.description()) else {
         return;
     };

@@ -1,4 +1,4 @@
-//! The text of the outlook. A bounded search calls its outcomes *prospects*.
+//! The text of the outlook.
 
 use crate::search::exact::ExactOutlook;
 use crate::session::outlook::{describe_coverage, describe_outcome, summary, verdicts, why_not_exact};
@@ -12,7 +12,7 @@ fn selected_row(cx: Context<'_>) -> Option<usize> {
     if cx.lab.panes.focus() == Pane::Outlook { cx.lab.selected_outlook_row() } else { None }
 }
 
-/// The prospects, a sentence each; then a summary, and how much was searched.
+/// The outcomes, a sentence each; then a summary, and how much was searched.
 pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
     let Context { theme, catalog, .. } = cx;
     let why_inexact = match cx.lab.exact_outlook() {

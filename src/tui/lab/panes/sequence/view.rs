@@ -55,8 +55,8 @@ struct Columns {
 }
 
 impl Columns {
-    /// Divides the width. The label and the result get fixed shares, and the lanes spread over the rest. The shares do not
-    /// depend on the rows, so that the lanes stay in place during a run.
+    /// Divides the width. The label and the result get fixed shares, and the lanes spread over the rest. The shares do
+    /// not depend on the rows, so that the lanes stay in place during a run.
     fn fit(room: usize, nodes: usize, rows: &[Row]) -> Columns {
         let margins = GUTTER + NUMBER_WIDTH + GAP + NAME_OVERHANG + GAP;
         let label_width = (room / 5).clamp(MIN_LABEL_WIDTH, MAX_LABEL_WIDTH);

@@ -1,8 +1,8 @@
 //! The what-if verdicts on safety and progress: briefly below the algorithm, and in full in their own pane.
 //!
-//! A search in the background tries many runs of the protocol with the bugs that the user has injected. A [`SearchResult`]
-//! says whether it has found one in which the protocol is unsafe, or one in which it gets stuck. Such a run is a
-//! [`FailingRun`]. While the user *watches* it, it is the lab's own run.
+//! A search in the background tries many runs of the protocol with the bugs that the user has injected. A
+//! [`SearchResult`] says whether it has found one in which the protocol is unsafe, or one in which it gets stuck. Such
+//! a run is a [`FailingRun`]. While the user *watches* it, it is the lab's own run.
 
 use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};

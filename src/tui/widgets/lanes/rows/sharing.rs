@@ -1,6 +1,6 @@
 //! Puts the messages in flight and the next timer into rows.
 //!
-//! [Like messages](likeness) share a row if room is short. In the lab, those that are beside the point always do:
+//! [Like messages](grouping) share a row if room is short. In the lab, those that are beside the point always do:
 //! heartbeats among other messages, the replies to them, and messages to a node that is down.
 
 use super::folding::{Folding, fold};
@@ -17,7 +17,7 @@ pub(super) enum Density {
     Shared,
 }
 
-/// The messages in flight of a scene, each with its likeness.
+/// The messages in flight of a scene, each with its grouping key.
 pub(super) struct InFlight<'a> {
     scene: &'a LaneScene<'a>,
     arrows: Vec<Arrow<'a>>,

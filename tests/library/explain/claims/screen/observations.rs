@@ -6,7 +6,8 @@ use crate::screen::course::true_labels::fate_of_promise;
 use synod::model::overview::{Grid, Observation};
 use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet, Request, UiText, labels};
 
-/// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or `ballot`.
+/// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or
+/// `ballot`.
 pub fn texts(grid: &Grid) -> Vec<UiText> {
     let in_context = |observation: &Observation| {
         let column = grid.columns.iter().find(|column| Some(column.position) == observation.position);

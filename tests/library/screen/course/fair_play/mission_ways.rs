@@ -10,7 +10,8 @@ use synod::tui::app::State;
 pub const MAX_ATTEMPTS: usize = 30_000;
 const MAX_RANDOM_MOVES: usize = 12;
 
-/// Whether the author's moves or random ones reach one more goal of the mission that is open in the lab, without going back any further.
+/// Whether the author's moves or random ones reach one more goal of the mission that is open in the lab, without going
+/// back any further.
 pub fn reach_goal(mut state: State, attempts: usize) -> bool {
     while state.screens.lab().is_some() {
         parse("esc").into_iter().for_each(|input| send(&mut state, input));
