@@ -357,7 +357,7 @@ fn a_side_without_a_running_node_is_called_down() {
 
 #[test]
 fn a_violation_is_named_however_tight_the_page_is() {
-    let mut ids = vec!["broken-request-vote"];
+    let mut ids = vec!["broken-request-vote", "raft-membership"];
     ids.extend(sample(library(), 30).map(|card| &*card.id));
 
     let mut checked = 0;
