@@ -32,7 +32,7 @@ pub fn receive(state: &mut State, path: &Path, bytes: Option<Vec<u8>>, has_unsav
         move_to_new_number(path).expect("a file in memory can be renamed");
     }
 
-    files::set_option(path, bytes);
+    files::put(path, bytes);
     if is_progress {
         app::files::reload_progress(state, has_unsaved);
     }

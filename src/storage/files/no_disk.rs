@@ -1,6 +1,6 @@
 //! An in-memory file system for the browser. The host page persists the files.
 
-use super::{Kind, io_error, write_error};
+use super::{Kind, read_error, write_error};
 use crate::model::Diagnostic;
 use std::collections::BTreeMap;
 use std::fmt::Display;
