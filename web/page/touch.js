@@ -2,7 +2,7 @@
 // The text and the buttons of a touch screen, as `src/tui/widgets/touch.rs` describes them, and the desktop's toolbar.
 
 /**
- * @typedef {{ words: string, style: { emphasis: boolean, strong: boolean, code: boolean, key: boolean } }} Span
+ * @typedef {{ text: string, style: { emphasis: boolean, strong: boolean, code: boolean, key: boolean } }} Span
  * @typedef {{ bullet: string | null, spans: Span[], cells: Span[][] }} Block
  * @typedef {{ name: string, look: string, mark: string, blocks: Block[], aside: string, note: string, indent: number,
  *   selected: boolean, reads_on: boolean, enabled: boolean }} Item
@@ -32,9 +32,9 @@ function element(tag, classes, ...children) {
   return created;
 }
 
-/** A text in which the names of nodes have the colors of their cards. @param {string} words @returns {(Node | string)[]} */
-function withNodeColors(words) {
-  return words.split(/\b(n[1-9])\b/).map((part) => {
+/** A text in which the names of nodes have the colors of their cards. @param {string} text @returns {(Node | string)[]} */
+function withNodeColors(text) {
+  return text.split(/\b(n[1-9])\b/).map((part) => {
     const found = panel?.node_colors.find(([name]) => name === part);
     if (!found) return part;
     const name = element("span", "", part);
@@ -45,10 +45,10 @@ function withNodeColors(words) {
 
 /** @param {Span[]} spans @returns {(Node | string)[]} */
 function inline(spans) {
-  return spans.flatMap(({ words, style }) => {
-    if (style.key) return [element("kbd", "", words)];
+  return spans.flatMap(({ text, style }) => {
+    if (style.key) return [element("kbd", "", text)];
     const tag = style.code ? "code" : style.strong ? "strong" : style.emphasis ? "em" : "";
-    return tag ? [element(tag, "", ...withNodeColors(words))] : withNodeColors(words);
+    return tag ? [element(tag, "", ...withNodeColors(text))] : withNodeColors(text);
   });
 }
 
