@@ -57,7 +57,7 @@ def finish_lesson(thumb: Thumb) -> None:
             thumb.tap("phase")
             thumb.tap("rewind")
             thumb.tap("leave")
-        elif "/Turn/" not in page:
+        elif "/Exercise/" not in page:
             thumb.tap("next", "option-0")
         elif page != acted_on:
             acted_on = page

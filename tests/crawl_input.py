@@ -44,7 +44,7 @@ def switch_language(thumb: Thumb) -> None:
 def notice_scrolls_into_view(reader: Reader) -> None:
     """The notice of a loss follows the task, its goals and the explanation of the move."""
     thumb = Thumb(reader, "#raft-replicate")
-    while "/Turn/" not in thumb.now["page"]:
+    while "/Exercise/" not in thumb.now["page"]:
         thumb.tap("next", "option-0")
     for words in ["no longer reach the goal", "无法完成任务"]:
         for _ in range(3):
