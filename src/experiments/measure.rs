@@ -102,12 +102,21 @@ pub struct Values {
     pub are_times: bool,
 }
 
-/// The value of the measured expression at the end of a run, if it is neither missing nor false.
+/// The value of the measured expression at the end of a run.
 #[derive(Clone, Copy)]
-struct Sample {
-    /// For a boolean, this is 1.
-    number: f64,
-    is_flag: bool,
+enum Sample {
+    Flag(bool),
+    Number(f64),
+}
+
+impl Sample {
+    /// The entry in [`Values::all`]. True counts as 1.
+    fn number(self) -> Option<f64> {
+        match self {
+            Sample::Flag(is_true) => is_true.then_some(1.0),
+            Sample::Number(number) => Some(number),
+        }
+    }
 }
 
 /// The error is boxed because there may be millions of results.
@@ -290,9 +299,11 @@ impl Plan {
             }));
         }
 
-        let are_flags = samples.iter().flatten().all(|sample| sample.is_flag);
+        // If no run has a value, nothing says that the expression is a condition.
+        let are_flags = samples.iter().any(Option::is_some)
+            && samples.iter().flatten().all(|sample| matches!(sample, Sample::Flag(_)));
         let are_times = !are_flags && (expression.ends_with(".latency") || expression == "time");
-        let numbers = samples.into_iter().map(|run| run.map(|sample| sample.number)).collect();
+        let numbers = samples.into_iter().map(|run| run.and_then(Sample::number)).collect();
         Measurement { values: Values { all: numbers, are_flags, are_times }, unfinished, first_stop }
     }
 
@@ -377,11 +388,11 @@ impl<'a> MeasuredScript<'a> {
         let facts = session.facts();
         match self.expression.evaluate(&facts) {
             Err(error) => Err(MeasureError { line: None, seed, cause: error.into() }),
-            Ok(Value::Missing | Value::Nothing | Value::Flag(false)) => Ok(None),
-            Ok(Value::Flag(true)) => Ok(Some(Sample { number: 1.0, is_flag: true })),
+            Ok(Value::Missing | Value::Nothing) => Ok(None),
+            Ok(Value::Flag(is_true)) => Ok(Some(Sample::Flag(is_true))),
             Ok(value) => {
                 let number = value.number().ok_or_else(|| self.not_a_number())?;
-                Ok(Some(Sample { number, is_flag: false }))
+                Ok(Some(Sample::Number(number)))
             }
         }
     }

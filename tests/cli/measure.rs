@@ -49,6 +49,20 @@ fn the_legend_says_how_many_runs_have_a_value() {
 }
 
 #[test]
+fn a_value_that_no_run_has_is_missing_and_not_false() {
+    let unanswered = WRITE.replace("run 100ms\n", "");
+    let output = |value, format: &[&str]| {
+        measured(&unanswered, &[&["--value", value, "--runs", "2"], format].concat()).good()
+    };
+
+    assert_eq!(output("clients[0].latency", &["--csv"]), "seed,value\n1,\n2,\n");
+    let table = output("clients[0].latency", &[]);
+    assert!(table.contains("0 of 2 runs have a value") && !table.contains("half"), "{table}");
+
+    assert_eq!(output("time > 0", &["--csv"]), "seed,value\n1,false\n2,false\n");
+}
+
+#[test]
 fn each_run_has_its_own_leader() {
     let failover = "run until leaders|length == 1\nkill leader\nrun until leaders|length == 1\n";
     for cluster in ["raft", "multi-paxos option=elections=on"] {
