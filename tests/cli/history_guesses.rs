@@ -209,6 +209,14 @@ fn whole_durations_may_be_nanoseconds() {
 }
 
 #[test]
+fn small_whole_durations_may_be_milliseconds() {
+    let log = "client,start,latency,op,value\nA,10:00:00.000,3,put,1\nB,10:00:01.000,2,get,nil";
+    let rename = Edit { says: "Add the unit to the name", from: "latency", to: "latency_ms", status: FAILS };
+    assert_settled(log, &[rename, Add("--column latency=duration", PASSES)]);
+    assert_status(&log.replace("get,nil", "get,1"), "", PASSES);
+}
+
+#[test]
 fn times_after_an_operation_are_refused() {
     for times in ["0-20", "[0, 20]", "0..20  # a comment"] {
         let output = check("en", &format!("A: write 8 {times}\nB: read 8 5-9"), "");

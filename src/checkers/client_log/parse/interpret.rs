@@ -97,7 +97,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
 
         self.separators.check()?;
         let without_start = self.entries.without_start.clone();
-        let may_be_nanoseconds = self.entries.precision.may_be_nanoseconds();
+        let may_have_smaller_unit = self.entries.precision.may_have_smaller_unit();
         let mut history = self.entries.finish(text, self.layout)?;
         self.ignored.report(self.layout, &mut history);
         if let Some(position) = used_ids {
@@ -121,7 +121,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
             if self.has_long_duration && units.duration.is_none() && history.notes.has_dates {
                 history.notes.doubt.get_or_insert(Doubt::LongDuration(heading.into()));
             }
-            if may_be_nanoseconds && units.duration.is_none() {
+            if may_have_smaller_unit && units.duration.is_none() {
                 let counts_from_end = self.layout.counts_from_end();
                 history.notes.whole_durations =
                     Some(WholeDurations { heading: heading.into(), counts_from_end });

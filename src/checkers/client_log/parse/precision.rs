@@ -8,8 +8,7 @@ use super::durations::{last_amount, unit_of_duration};
 use super::times::{ExactTime, Units};
 
 /// In nanoseconds, like all amounts here.
-const MICROSECOND: u64 = 1000;
-const MILLISECOND: u64 = 1000 * MICROSECOND;
+const MILLISECOND: u64 = 1_000_000;
 const SECOND: u64 = 1000 * MILLISECOND;
 /// No call to a store is faster.
 const SHORTEST_CALL: u64 = 100;
@@ -52,12 +51,12 @@ impl Precision {
         self.largest_amount = self.largest_amount.max(amount.whole);
     }
 
-    /// Whether durations that were read as whole seconds may be nanoseconds. A program that logs fractions of a second
-    /// rarely measures its calls in whole ones.
-    pub(super) fn may_be_nanoseconds(&self) -> bool {
+    /// Whether durations that were read as whole seconds may have a smaller unit, down to nanoseconds. A program that
+    /// logs fractions of a second rarely measures its calls in whole ones. Small numbers beside coarse stamps are typed.
+    pub(super) fn may_have_smaller_unit(&self) -> bool {
         let has_fractions = !self.has_plain_stamp && self.unit == 0 && self.stamp < SECOND;
-        let is_plausible = self.largest_amount >= SHORTEST_CALL || self.stamp < MICROSECOND;
-        has_fractions && self.duration == SECOND && is_plausible
+        let is_measured = self.largest_amount >= SHORTEST_CALL || self.stamp <= MILLISECOND;
+        has_fractions && self.duration == SECOND && is_measured
     }
 
     /// By how much a call may really have been longer, compared with the stamps of the others, in times with these
