@@ -40,7 +40,10 @@ impl LessonScreen {
             shorten(&mut items, columns, room);
             // The space bar delivers messages now, so there is only one page, with the latest news.
             let rows = paginate(&items, columns, total_rows(&items, columns)).concat();
-            return vec![rows[rows.len().saturating_sub(room)..].to_vec()];
+            // Without its beginning, the notice of a loss would read like advice to make the losing move.
+            let notice_rows = rows.iter().rev().take_while(|row| row.role == TextRole::Conclusion).count();
+            let first = rows.len().saturating_sub(room.max(notice_rows));
+            return vec![rows.into_iter().skip(first).take(room).collect()];
         }
         paginate(&items, columns, area.rows.into())
     }

@@ -389,3 +389,12 @@ fn after_a_loss_the_highlighted_key_is_undo() {
         assert_eq!(highlighted.map(|cell| cell.symbol()).collect::<String>(), expected);
     }
 }
+
+#[test]
+fn a_low_screen_shows_the_beginning_of_the_notice() {
+    let mut state = open("raft-replicate", "thief");
+    assert!(after(&mut state, "→").contains(PROVED));
+
+    let text = screen(&mut state, (40, 12)).join("\n");
+    assert!(text.contains("You can no longer reach the goal") && text.contains("u undo"), "{text}");
+}
