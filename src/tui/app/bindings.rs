@@ -50,8 +50,9 @@ pub fn footer_keys(state: &State) -> Vec<Key> {
         Screen::Home => vec!["1-9", "enter", "↓", "esc", "/", "?", "q", "O", "S"],
     };
 
-    // The way out takes any room that is left.
-    if !labels.contains(&"esc") {
+    // The way out takes any room that is left. During an animation, it only does what `space` does.
+    let is_animated = matches!(state.screens.top(), Screen::Lesson(screen) if screen.playback.is_some());
+    if !labels.contains(&"esc") && !is_animated {
         labels.push("esc");
     }
     labels.into_iter().map(keys::key).filter(|(event, _)| binding(state, *event).is_some()).collect()
