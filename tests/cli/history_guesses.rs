@@ -127,6 +127,68 @@ fn initial_values_are_doubted_in_every_kind_of_log() {
 }
 
 #[test]
+fn an_initial_value_may_show_only_behind_appends_or_in_a_refusal() {
+    let appended = "A 0 1 append x a\nB 0 1 append x bc\nA 2 3 read x oldbca";
+    assert_settled(appended, &[Add("--initial x=old", PASSES), Add("--initial nil", FAILS)]);
+
+    let refused = "A 0 1 cas x nil 1 fail\nA 2 3 write x 2\nB 4 5 read x 2";
+    assert_settled(refused, &[Add("--initial nil", FAILS)]);
+    assert_status(refused, "--initial x=0", PASSES);
+    assert_status(&refused.replace("nil", "\"\""), "", UNDECIDED);
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_hidden_initial_value_excuses_no_other_violation() {
+    for log in [
+        // An append is lost, applied twice, or applied although it failed.
+        "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x oldb",
+        "A 0 1 append x a\nB 2 3 read x olda\nB 4 5 read x oldaa",
+        "A 0 1 append x a\nB 2 3 read x aa",
+        "A 0 1 append x a fail\nA 2 3 append x b\nB 4 5 read x ab",
+        // The key is known to be nil when the `cas` is refused.
+        "A 0 1 cas x nil 1 fail\nB 2 3 read x nil",
+        "A 0 1 delete x\nB 2 3 cas x nil 1 fail",
+        "initially x = nil\nA 0 1 cas x nil 1 fail",
+        "A 0 1 cas y nil 1 fail\nA 2 3 write x 1\nA 4 5 write x 2\nB 6 7 read x 1",
+    ] {
+        assert_status(log, "", FAILS);
+    }
+}
+
+/// Runs a correct store with one client, from keys that may already have values.
+fn log_from_unstated_values(rng: &mut Rng) -> String {
+    let mut values = [None, Some("old".to_string()), Some("旧".to_string())];
+    let mut lines = Vec::new();
+    for step in 0..8 {
+        let key = rng.below(values.len());
+        let value = &mut values[key];
+        let call = match rng.below(4) {
+            0 => format!("read k{key} {}", value.as_deref().unwrap_or("nil")),
+            1 if value.is_some() => format!("cas k{key} nil v{step} fail"),
+            1 => format!("cas k{key} nil {} ok", value.insert(format!("v{step}"))),
+            _ => {
+                value.get_or_insert_default().push_str(&format!("a{step}"));
+                format!("append k{key} a{step}")
+            }
+        };
+        lines.push(format!("A {} {} {call}", 2 * step, 2 * step + 1));
+    }
+    lines.join("\n")
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_correct_store_is_not_convicted_of_its_initial_values() {
+    for seed in 0..100 {
+        let log = log_from_unstated_values(&mut Rng(seed));
+        let output = check("en", &log, "");
+        assert!(matches!(output.code, Some(PASSES | UNDECIDED)), "{log}\n{}{}", output.out, output.err);
+        assert_status(&log, "--initial k1=old --initial k2=旧", PASSES);
+    }
+}
+
+#[test]
 fn only_the_word_fail_rules_out_an_effect() {
     let log = format!("{HEADER},status\nA,0,1,put,x,1,ok\nA,2,5002,put,x,2,failed\nB,5004,5005,get,x,2,ok");
     assert_settled(&log, &[Add("--status failed=unknown", PASSES), Add("--status failed=fail", FAILS)]);
