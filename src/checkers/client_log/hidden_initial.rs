@@ -4,35 +4,31 @@
 //! the key is not `nil`.
 
 use super::parse::ClientHistory;
-use super::reads::{Unwritten, unexplained_refusals};
-use crate::model::linearizability::operation::{Action, InitialValue};
+use super::reads::Unwritten;
+use crate::model::linearizability::operation::{Action, InitialValue, Operation};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What the keys may have started with.
-pub(super) struct HiddenValues {
-    /// The values that were read, without what was appended.
-    pub known: Vec<InitialValue>,
-    /// The keys of which nothing is known but that they had a value.
-    pub other_keys: Vec<String>,
-    /// The line of the first of the reads, or else of the first refusal.
-    pub line: usize,
-}
+/// Stands for any value that a history does not name.
+pub(super) const UNNAMED_VALUE: &str = "\0";
 
-/// `None` if the history shows no other initial values than those which `reads` returned.
-pub(super) fn hidden_values(reads: &[Unwritten<'_>], history: &ClientHistory) -> Option<HiddenValues> {
+/// The values of `reads` without what was appended, and some value for each other key of `refusals`.
+///
+/// `None` if those are just the values that were read.
+pub(super) fn hidden_values(
+    reads: &[Unwritten<'_>],
+    refusals: &[&Operation],
+    history: &ClientHistory,
+) -> Option<Vec<InitialValue>> {
+    let mut values = values_before_appends(reads, history);
     let read_keys: BTreeSet<&str> = reads.iter().map(|read| read.key).collect();
-    let mut refusals = unexplained_refusals(history);
-    refusals.retain(|refusal| !read_keys.contains(refusal.key.as_str()));
-
-    let known = values_before_appends(reads, history);
-    let are_as_read = known.iter().zip(reads).all(|(initial, read)| initial.value == *read.value);
-    if are_as_read && refusals.is_empty() {
-        return None;
+    for refusal in refusals {
+        if !read_keys.contains(refusal.key.as_str()) {
+            values.push(InitialValue { key: Some(refusal.key.clone()), value: Some(UNNAMED_VALUE.into()) });
+        }
     }
 
-    let first = reads.first().map(|read| read.operation).or(refusals.first().copied())?;
-    let other_keys = refusals.iter().map(|refusal| refusal.key.clone()).collect();
-    Some(HiddenValues { known, other_keys, line: first.line })
+    let are_as_read = values.iter().map(|initial| &initial.value).eq(reads.iter().map(|read| read.value));
+    if are_as_read { None } else { Some(values) }
 }
 
 /// For each read, its value without the texts at its end that clients had sent by then.
@@ -50,11 +46,12 @@ fn values_before_appends(reads: &[Unwritten<'_>], history: &ClientHistory) -> Ve
 
     let mut values = Vec::new();
     for read in reads {
-        let is_in_time = |start: u64| history.is_untimed || read.operation.end.is_none_or(|end| start <= end);
-        let sent = appends.get(read.key).into_iter().flatten().filter(|(start, _)| is_in_time(*start));
+        // Without real times, any append may come before any read.
+        let end = if history.is_untimed { u64::MAX } else { read.operation.end.unwrap_or(u64::MAX) };
+        let sent = appends.get(read.key).into_iter().flatten().filter(|(start, _)| *start <= end);
         let texts = sent.map(|(_, text)| *text);
 
-        let key = Some(read.key.to_string()).filter(|key| !key.is_empty());
+        let key = if read.key.is_empty() { None } else { Some(read.key.to_string()) };
         let value = read.value.as_deref().map(|value| without_endings(value, texts).to_string());
         values.push(InitialValue { key, value });
     }
