@@ -131,6 +131,9 @@ fn an_initial_value_may_show_only_behind_appends_or_in_a_refusal() {
     let appended = "A 0 1 append x a\nB 0 1 append x bc\nA 2 3 read x oldbca";
     assert_settled(appended, &[Add("--initial x=old", PASSES), Add("--initial nil", FAILS)]);
 
+    let begins_like_an_append = "A 0 1 append x a\nA 2 3 read x abca";
+    assert_settled(begins_like_an_append, &[Add("--initial x=abc", PASSES), Add("--initial nil", FAILS)]);
+
     let refused = "A 0 1 cas x nil 1 fail\nA 2 3 write x 2\nB 4 5 read x 2";
     assert_settled(refused, &[Add("--initial nil", FAILS)]);
     assert_status(refused, "--initial x=0", PASSES);
@@ -145,6 +148,8 @@ fn a_hidden_initial_value_excuses_no_other_violation() {
         "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x oldb",
         "A 0 1 append x a\nB 2 3 read x olda\nB 4 5 read x oldaa",
         "A 0 1 append x a\nB 2 3 read x aa",
+        "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x abab",
+        "A 0 1 append x a\nA 2 3 append x b fail\nB 4 5 read x ab",
         "A 0 1 append x a fail\nA 2 3 append x b\nB 4 5 read x ab",
         // The key is known to be nil when the `cas` is refused.
         "A 0 1 cas x nil 1 fail\nB 2 3 read x nil",
