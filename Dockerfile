@@ -3,7 +3,7 @@
 #
 # The current directory is there for scripts, lessons and your own server, and its folder .synod keeps your progress.
 # To keep the progress in a volume instead, run as root with `-v synod-state:/state` and without SYNOD_STATE_DIR.
-FROM rust:1-slim-bookworm AS build
+FROM rust:1.100-slim-bookworm AS build
 WORKDIR /synod
 COPY . .
 RUN cargo build --profile dist --locked

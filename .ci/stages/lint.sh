@@ -13,8 +13,13 @@ merges_and_releases_use_one_fixed_rust() {
     grep -F "rust:$version-" .github/workflows/ci.yml && ! grep -wE 'stable|latest' .github/workflows/{ci,release}.yml
 }
 
+that_rust_is_the_required_one() {
+    grep -F "RUST_VERSION: $(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)." .github/workflows/release.yml
+}
+
 check github_runs_every_stage
 check merges_and_releases_use_one_fixed_rust
+check that_rust_is_the_required_one
 check "$tools/actionlint/bin/actionlint" .github/workflows/*.yml
 check when_idle cargo fmt --check
 # The solved handlers are only part of a file; the stage `templates` checks the whole.

@@ -21,17 +21,17 @@ jobs:
       fail-fast: false
       matrix:
         # `lessons` and `templates` share one build of the program.
-        stages: ${{ fromJSON(inputs.stages || '["lint", "oldest-rust", "test", "lessons templates", "web"]') }}
+        stages: ${{ fromJSON(inputs.stages || '["lint", "test", "lessons templates", "web"]') }}
     runs-on: ubuntu-24.04
     # Debian, because .ci/run installs its packages. Ubuntu has Chromium only as a snap.
     # A newer Rust has new lints, so the version is fixed. release.yml has the same one.
-    container: { image: "rust:1.95.0-bookworm", options: --init }
+    container: { image: "rust:1.100.1-bookworm", options: --init }
     # The soak takes about an hour on two cores, and twice that on a slow machine.
     timeout-minutes: ${{ matrix.stages == 'soak' && 180 || 90 }}
     steps:
       - run: apt-get update -qq && apt-get install -qq --no-install-recommends python3-venv
       - uses: actions/setup-node@v6
-        with: { node-version: 20.20.2 }
+        with: { node-version: 26.15.1 }
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - id: rust

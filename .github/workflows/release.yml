@@ -7,7 +7,7 @@ on:
 permissions:
   contents: read
 env:
-  RUST_VERSION: 1.95.0 # as in ci.yml
+  RUST_VERSION: 1.100.1 # as in ci.yml
 jobs:
   ci:
     uses: ./.github/workflows/ci.yml

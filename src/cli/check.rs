@@ -88,7 +88,7 @@ pub fn check(paths: &[PathBuf], draft: bool, no_color: bool, catalog: &MessageCa
     }
 
     // The faults are shown even if standard output fails.
-    let printed = report::print(results.stdout);
+    let printed = report::emit(results.stdout);
     report::print_error(&results.stderr);
     printed?;
 

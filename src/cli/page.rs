@@ -17,6 +17,7 @@ use crate::teaching::lesson::library;
 use crate::tui::svg::{FONTS, SIZE as FONT_SIZE};
 use crate::tui::theme::ThemeName;
 use crate::util::text::{escape_controls, escape_markup};
+use minijinja::syntax::SyntaxConfig;
 use minijinja::{Environment, Value, context};
 use picture::DiagramRenderer;
 use sheet::{Heading, Sheet};
@@ -154,10 +155,10 @@ pub fn languages_from(first: Language) -> Vec<Language> {
 
 /// Renders a template from `assets/templates/html` after the shared head. Values are escaped unless marked as safe.
 pub fn render(template: &str, values: Value) -> String {
+    let syntax =
+        SyntaxConfig::builder().trim_blocks(true).lstrip_blocks(true).keep_trailing_newline(true).build();
     let mut environment = Environment::new();
-    environment.set_trim_blocks(true);
-    environment.set_lstrip_blocks(true);
-    environment.set_keep_trailing_newline(true);
+    environment.set_syntax(syntax.expect("the delimiters are the usual ones"));
     environment.add_filter("css_string", css_string);
     environment.set_formatter(|out, _, value| {
         let text = value.to_string();

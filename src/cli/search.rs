@@ -47,7 +47,7 @@ pub fn search(
 
     // Any other verdict means that no run was found.
     let DeadEndVerdict::Alive(events) = &result.verdict else {
-        report::print(summary)?;
+        report::emit(summary)?;
         return Ok(ExitCode::FAILURE);
     };
     for event in events {

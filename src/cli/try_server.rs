@@ -76,7 +76,7 @@ fn watch(grader: &mut Grader<'_>, global: &Arguments, settings: &Settings) {
 
         // A server that does not respond is a failure to fix like any other, so keep watching.
         let test_failure = result.unwrap_or_else(|failure| {
-            failure.report(grader.catalog);
+            failure.print(grader.catalog);
             Some(TestFailure::Other)
         });
 
@@ -132,7 +132,7 @@ impl Grader<'_> {
                     match self.open_lab(shown, files, global, settings) {
                         Ok(()) => return Next::Retest,
                         Err(failure) => {
-                            failure.report(self.catalog);
+                            failure.print(self.catalog);
                         }
                     }
                 }

@@ -62,13 +62,13 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     } else if error.is_none() || has_finding {
         let mut out = Output::new();
         out.json(&json::of(&report, setup, catalog)?.to_string());
-        out.end()?;
+        out.close()?;
     }
 
     match error {
         Some(error) if has_finding => {
             // The failing run was replayed, so it counts whatever the server did afterward.
-            error.report(catalog);
+            error.print(catalog);
             Ok(ExitCode::FAILURE)
         }
         Some(error) => Err(error),

@@ -317,7 +317,7 @@ fn a_panic_in_the_background_ends_the_program() {
         });
         let arguments =
             ["synod", "--lang", "en", "--state-dir", state.path().to_str().unwrap(), "lab", "raft"];
-        synod::cli::run(arguments.map(Into::into));
+        let _status = synod::cli::run(arguments.map(Into::into));
         return;
     }
     let (program, signal) = (std::env::current_exe().unwrap(), state.path().join("panic"));

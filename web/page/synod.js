@@ -81,7 +81,7 @@ const bytes = (at, length) => new Uint8Array(program.memory.buffer, at, length);
 const returned = () => new TextDecoder().decode(bytes(program.text(), program.text_length()));
 
 /** Replaces the program with the reason why it cannot run. @param {"missing" | "failed"} problem @param {string} reason */
-function stop(problem, reason) {
+function stopProgram(problem, reason) {
   hasStopped = true;
   clearTimeout(timer);
   [app.hidden, byId("status").hidden, byId("status").dataset.problem, byId("reason").textContent] = [true, false, problem, reason];
@@ -113,7 +113,7 @@ function timed(what, work) {
   try {
     work();
   } catch (error) {
-    stop("failed", panic || String(error));
+    stopProgram("failed", panic || String(error));
     throw error;
   }
   const milliseconds = performance.now() - start;
@@ -305,7 +305,7 @@ async function load() {
 
 async function begin() {
   const missing = ["WebAssembly", "DecompressionStream", "ResizeObserver"].filter((name) => !Reflect.get(window, name));
-  if (missing.length) return stop("missing", missing.join(", "));
+  if (missing.length) return stopProgram("missing", missing.join(", "));
   program = await load();
   loadFiles();
   /** @param {string} what */
@@ -325,4 +325,4 @@ async function begin() {
   restoreAfterReload();
 }
 
-begin().catch((error) => stop("failed", panic || String(error)));
+begin().catch((error) => stopProgram("failed", panic || String(error)));

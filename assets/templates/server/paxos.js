@@ -1,4 +1,4 @@
-// Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Node.js 18 or later.
+// Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Node.js 26 or later.
 //
 // Start with onPrepare, and test it with: synod try "node paxos.js"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:

@@ -1,4 +1,4 @@
-//! Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
+//! Your Paxos server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.100 or later.
 //!
 //! Start with on_prepare, and test it with: synod try "rustc -O paxos.rs && ./paxos"
 //! Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:

@@ -1,4 +1,4 @@
-// Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Node.js 18 or later.
+// Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Node.js 26 or later.
 //
 // Start with onRequestVote, and test it with: synod try "node raft.js"
 // The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.

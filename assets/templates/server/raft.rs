@@ -1,4 +1,4 @@
-//! Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
+//! Your Raft server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.100 or later.
 //!
 //! Start with on_request_vote, and test it with: synod try "rustc -O raft.rs && ./raft"
 //! The handlers follow Figure 2 of the Raft paper. Each call receives the node's whole state, so keep nothing between calls.

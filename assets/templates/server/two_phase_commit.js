@@ -1,4 +1,4 @@
-// Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Node.js 18 or later.
+// Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Node.js 26 or later.
 //
 // Start with onPrepare, and test it with: synod try "node two_phase_commit.js"
 // Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:

@@ -1,4 +1,4 @@
-//! Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.80 or later.
+//! Your two-phase commit server. synod simulates the network, timers, crashes and clients. This file needs Rust 1.100 or later.
 //!
 //! Start with on_prepare, and test it with: synod try "rustc -O two_phase_commit.rs && ./two_phase_commit"
 //! Each handler receives the node's whole state, updates it, and returns a list of messages to send. For example:

@@ -1,4 +1,4 @@
-// Writes a trace for `synod judge`, with one line for each step of a node. It needs Node.js 12 or later.
+// Writes a trace for `synod judge`, with one line for each step of a node. It needs Node.js 26 or later.
 //
 //   const { Trace } = require("./trace.js");             // in an ES module, name this file trace.cjs and import it
 //   const trace = new Trace("run.jsonl", [0, 1, 2]);     // once for the whole cluster

@@ -3,7 +3,7 @@
 use super::students::{Grades, Row};
 use crate::checkers::judge::problems::Severity;
 use crate::checkers::judge::verdict::VerdictKind;
-use crate::cli::report::{CommandResult, Output};
+use crate::cli::report::{Failure, Output};
 use crate::i18n::MessageCatalog;
 use crate::util::text::escape_controls;
 use crate::util::text_layout::{Alignment, table};
@@ -23,7 +23,7 @@ const LABELS: [Label; 3] = [
 ];
 
 /// Prints a grid of the students, a list of the loose files, a legend for their labels, and notes.
-pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> CommandResult {
+pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> Result<(), Failure> {
     let Grades { rows, in_subfolders, skipped } = grades;
     let (students, loose_files) = rows.split_at(*in_subfolders);
     let mut lines = Vec::new();
@@ -67,7 +67,7 @@ pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> CommandResult 
         let values = [("test", first.test.clone().into()), ("why", first.explanation.clone().into())];
         out.line(catalog.fill("judge.none-read", &values));
     }
-    out.end()
+    out.close()
 }
 
 impl Row {

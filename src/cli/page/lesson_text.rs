@@ -15,6 +15,7 @@
 
 use crate::teaching::lesson::format::TaskKind;
 use crate::teaching::lesson::{Page, Runner, markup::Block, sheet::TextRole};
+use minijinja::value::Serde;
 use minijinja::{Value, context};
 
 /// What the text of a step needs to know beyond the lesson.
@@ -54,7 +55,7 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
 
     // The names on the left are those of the template.
     context! {
-        said => paragraphs,
+        said => Serde(paragraphs),
         is_back => info.goes_back,
         is_turn => page == Page::Exercise,
         is_own => info.is_playable,
@@ -63,15 +64,15 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
         ends_sheet => info.is_handout && page == Page::Text && runner.task().kind == TaskKind::Predict,
         is_end => ends_without_exam,
         command => info.command,
-        article => quoted_article(runner),
+        article => Serde(quoted_article(runner)),
         ending_heading,
-        ending,
-        options => runner.options(),
+        ending => Serde(ending),
+        options => Serde(runner.options()),
         answers => if page == Page::Answer { answers(runner) } else { Vec::new() },
-        sources => runner.sources(),
-        proof => runner.proof(),
-        hints => runner.every_hint(),
-        way => around_command,
+        sources => Serde(runner.sources()),
+        proof => Serde(runner.proof()),
+        hints => Serde(runner.every_hint()),
+        way => Serde(around_command),
     }
 }
 
@@ -154,7 +155,7 @@ fn answers(runner: &Runner) -> Vec<Value> {
     for (index, option) in runner.task().options.iter().enumerate() {
         let text = runner.fill(&option.text, &played_task.begin.facts);
         let why = runner.fill(&option.why, &played_task.end().facts);
-        answers.push(context! { is_right => correct == Some(index), text, why });
+        answers.push(context! { is_right => correct == Some(index), text => Serde(text), why => Serde(why) });
     }
     answers
 }

@@ -49,9 +49,9 @@ fn question_and_answer(answer: &ExamAnswer, language: Language) -> Value {
     let sentences: Vec<String> =
         exam.answer.iter().map(|sentence| plain(&sentence.to_text(language)).join(" ")).collect();
     context! {
-        id => answer.card.id,
+        id => &answer.card.id,
         title => answer.card.heading(language),
-        cite => exam.cite,
+        cite => exam.cite.as_deref(),
         question => plain(&exam.question(language)).join(" "),
         answer => sentences,
     }

@@ -275,7 +275,7 @@ impl Slide {
         let violations = self.steps.iter().flat_map(|description| &description.step.violations);
         let broken: Vec<String> =
             violations.map(|violation| describe::violation(violation, catalog)).collect();
-        context! { is_back => self.is_back, remarks => self.remarks, lines => self.lines, summary, broken, all_events, events }
+        context! { is_back => self.is_back, remarks => self.remarks.clone(), lines => self.lines.clone(), summary, broken, all_events, events }
     }
 
     /// The explanation without a violation, which has a paragraph of its own.

@@ -10,6 +10,7 @@
 use super::picture::PictureMarkup;
 use crate::i18n::{Language, MessageCatalog};
 use crate::sim::history::{History, MomentId};
+use minijinja::value::Serde;
 use minijinja::{Value, context};
 use serde::Serialize;
 
@@ -94,7 +95,7 @@ impl Sheet {
         for edition in &mut self.editions {
             let StepContent { text, picture } = content(edition.language.catalog());
             if let Some(section) = edition.sections.last_mut() {
-                section.steps.push(context! { number => self.map.len(), text, shown => picture });
+                section.steps.push(context! { number => self.map.len(), text, shown => Serde(picture) });
             }
         }
     }
@@ -136,8 +137,8 @@ impl Sheet {
             edition.solutions.iter().map(|solution| (&solution.title, &solution.text)).collect();
 
         // The template looks up its own texts in `words`.
-        let words = Value::from_iter(language.catalog().all());
-        context! { parts, answers, places => self.map, words, others, contents, ..self.link(edition) }
+        let words = Value::from_pairs(language.catalog().all());
+        context! { parts => Serde(parts), answers => Serde(answers), places => Serde(&self.map), words, others, contents, ..self.link(edition) }
     }
 
     /// Links to the edition in this language, or else to the first.
@@ -163,6 +164,6 @@ impl Sheet {
         } else {
             code.to_uppercase()
         };
-        context! { code, name => anchor, number, title => heading.title, about => heading.subtitle, label }
+        context! { code, name => anchor, number, title => &heading.title, about => &heading.subtitle, label }
     }
 }

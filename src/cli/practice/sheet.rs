@@ -119,7 +119,7 @@ impl Sheet {
     }
 
     pub fn page(&self, part: Part) -> String {
-        render(PAGE, context! { articles => self.articles, is_key => part == Part::Key })
+        render(PAGE, context! { articles => self.articles.clone(), is_key => part == Part::Key })
     }
 }
 
@@ -137,7 +137,7 @@ fn article(exam: &Exam<'_>, questions: &[ExamQuestion], language: Language) -> V
         title => exam.title.unwrap_or(catalog.get("practice.sheet.title")),
         language => catalog.get("page.language"),
         command => command(exam, language),
-        words => Value::from_iter(catalog.all()),
+        words => Value::from_pairs(catalog.all()),
         edition,
         total,
         questions,

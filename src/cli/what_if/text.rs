@@ -154,7 +154,7 @@ impl<'a> Printer<'a> {
             let lab_hint = self.lab_hint();
             self.out.line(format!("\n{lab_hint}"));
         }
-        self.out.end().map(drop)
+        self.out.close()
     }
 
     /// Prints what the verdicts leave out: harmless violations, an early stop, and what was not tried.

@@ -7,6 +7,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::model::NodeId;
 use crate::util::source_files::is_source;
 use include_dir::{Dir, include_dir};
+use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value, context};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -200,5 +201,5 @@ fn environment<'a>() -> Environment<'a> {
 
 fn variables(records: &[FinishedRun; 2]) -> Value {
     let [a, b]: [&Figures; 2] = records.each_ref().map(|record| &record.figures);
-    context! { a, b }
+    context! { a => Serde(a), b => Serde(b) }
 }

@@ -12,6 +12,7 @@ use crate::model::{Config, Diagnostic};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::util::text::join;
+use minijinja::syntax::SyntaxConfig;
 use minijinja::{Environment, context};
 
 const FILE: &str = include_str!("../../../assets/templates/lesson.toml");
@@ -83,7 +84,9 @@ fn render(
 ) -> String {
     let language = catalog.language;
     let mut template = Environment::new();
-    template.set_trim_blocks(true);
+    template.set_syntax(
+        SyntaxConfig::builder().trim_blocks(true).build().expect("the delimiters are the usual ones"),
+    );
     template.add_function("text", move |name: &str| {
         language.catalog().get(&format!("skeleton.{name}")).to_string()
     });

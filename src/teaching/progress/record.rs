@@ -112,7 +112,7 @@ impl Progress {
         }
 
         // The cut may lie within the last line or the last table. A number that has lost digits would still be valid.
-        let whole = Some(text.len()).filter(|_| !text.ends_with(|last: char| last.is_ascii_digit()));
+        let whole = if text.ends_with(|last: char| last.is_ascii_digit()) { None } else { Some(text.len()) };
         let ends = [whole, text.rfind('\n'), text.rfind("\n[")];
         let parts = ends.into_iter().flatten().map(|end| &text[..end]);
         parts

@@ -2,6 +2,7 @@
 
 use crate::common::stopwatch::Stopwatch;
 use crate::common::tier::{by_tier, is_in_time};
+use minijinja::value::Serde;
 use minijinja::{Environment, Value};
 use proptest::prelude::*;
 use proptest::strategy::Union;
@@ -35,9 +36,9 @@ fn question(text: &str, facts: &Facts) -> CompiledExpr {
 fn context(facts: &Facts) -> BTreeMap<String, Value> {
     let node = |node: &NodeFacts| -> BTreeMap<&str, Value> {
         let fields = fact_table::node(facts.profile);
-        fields.map(|field| (field.name, Value::from_serialize(node.field(field.name).unwrap()))).collect()
+        fields.map(|field| (field.name, Value::from(Serde(node.field(field.name).unwrap())))).collect()
     };
-    let nodes: Vec<Value> = facts.nodes.iter().map(|one| Value::from_serialize(node(one))).collect();
+    let nodes: Vec<Value> = facts.nodes.iter().map(|one| Value::from(node(one))).collect();
     let mut context: BTreeMap<String, Value> =
         facts.nodes.iter().zip(&nodes).map(|(node, value)| (node.id.to_string(), value.clone())).collect();
     context.extend([
@@ -155,10 +156,30 @@ fn conditions(levels: usize) -> [Texts; 4] {
     known
 }
 
+/// minijinja rounds a half to the even neighbor, but stored lessons rely on its being rounded away from zero.
+fn round_away_from_zero(value: Value, places: Option<i32>) -> Result<Value, minijinja::Error> {
+    if value.is_integer() {
+        return Ok(value);
+    }
+    let scale = 10_f64.powi(places.unwrap_or(0));
+    Ok(Value::from((f64::try_from(value)? * scale).round() / scale))
+}
+
+#[test]
+fn a_half_is_rounded_away_from_zero() {
+    let facts = facts("raft");
+    for (text, value) in
+        [("0.5|round|int", "1"), ("2.5|round|int", "3"), ("(-2.5)|round|int", "-3"), ("0.25|round(1)", "0.3")]
+    {
+        assert_eq!(question(text, &facts).value(&facts).unwrap(), value, "{text}");
+    }
+}
+
 #[test]
 fn results_agree_with_minijinja() {
     let facts = facts("raft");
-    let (context, env) = (Value::from_serialize(context(&facts)), Environment::new());
+    let (context, mut env) = (Value::from(context(&facts)), Environment::new());
+    env.add_filter("round", round_away_from_zero);
     let (mut answered, mut runner) = (0, TestRunner::deterministic());
     for strategy in conditions(3) {
         for _ in 0..by_tier(100, 2_000) {

@@ -242,8 +242,10 @@ impl Layout {
 
             let role = if rank >= Rank::Return && (is_taken || is_reply_a_result) {
                 Some(Column::Result).filter(|result| !layout.has(*result))
+            } else if is_taken {
+                None
             } else {
-                Some(column).filter(|_| !is_taken)
+                Some(column)
             };
             if let Some(role) = role {
                 layout.assign(index, role);
