@@ -151,6 +151,8 @@ fn a_hidden_initial_value_excuses_no_other_violation() {
         "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x abab",
         "A 0 1 append x a\nA 2 3 append x b fail\nB 4 5 read x ab",
         "A 0 1 append x a fail\nA 2 3 append x b\nB 4 5 read x ab",
+        // A failed write shows behind an append.
+        "A 0 1 write x a fail\nA 2 3 append x b\nB 4 5 read x ab",
         // The key is known to be nil when the `cas` is refused.
         "A 0 1 cas x nil 1 fail\nB 2 3 read x nil",
         "A 0 1 delete x\nB 2 3 cas x nil 1 fail",
@@ -159,6 +161,20 @@ fn a_hidden_initial_value_excuses_no_other_violation() {
     ] {
         assert_status(log, "", FAILS);
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn advice_about_initial_values_can_be_typed() {
+    let register = "client,start,end,op,expected,value,result\nA,0,1,cas,nil,1,fail";
+    assert!(check("en", register, "").out.contains("`--initial VALUE`"));
+    assert_status(register, "--initial 5", PASSES);
+    assert_settled(register, &[Add("--initial nil", FAILS)]);
+
+    // A shell must not remove the quotes that make `nil` a text.
+    let text_nil = "A 0 1 append x a\nA 2 3 read x nila";
+    assert!(check("en", text_nil, "").out.contains(r#"'x="nil"'"#));
+    assert_status(text_nil, r#"--initial x="nil""#, PASSES);
 }
 
 /// Runs a correct store with one client, from keys that may already have values.

@@ -13,13 +13,20 @@ pub(super) const UNNAMED_VALUE: &str = "\0";
 
 /// The values of `reads` without what was appended, and some value for each other key of `refusals`.
 ///
-/// `None` if those are just the values that were read.
+/// `None` if those are just the values that were read, or if a write that is logged as failed explains the first.
 pub(super) fn hidden_values(
     reads: &[Unwritten<'_>],
     refusals: &[&Operation],
     history: &ClientHistory,
 ) -> Option<Vec<InitialValue>> {
     let mut values = values_before_appends(reads, history);
+    if let (Some(read), Some(initial)) = (reads.first(), values.first()) {
+        let before_appends = Unwritten { value: &initial.value, ..*read };
+        if before_appends.failed_write(history).is_some() {
+            return None;
+        }
+    }
+
     let read_keys: BTreeSet<&str> = reads.iter().map(|read| read.key).collect();
     for refusal in refusals {
         if !read_keys.contains(refusal.key.as_str()) {
