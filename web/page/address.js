@@ -55,5 +55,5 @@ function follow() {
   // A shortened link may end in the middle of an escape. Unlike `decodeURIComponent`, this parser accepts any text.
   const hash = location.hash.slice(1).replace(/%[0-9a-f]?$/i, "").replaceAll("&", "%26");
   const address = new URLSearchParams(`address=${hash}`).get("address") ?? "";
-  act(`#${address}`, () => (give(address), program.open()));
+  act(`#${address}`, () => (give(address), program.open_address()));
 }

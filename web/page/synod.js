@@ -29,7 +29,7 @@
  * @property {() => void} paste
  * @property {(milliseconds: number) => number} pass
  * @property {() => number} wake_in
- * @property {() => void} open
+ * @property {() => void} open_address
  * @property {() => void} take
  * @property {(withHeard: boolean) => void} news
  * @property {() => number} draw
