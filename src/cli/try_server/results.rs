@@ -124,7 +124,7 @@ impl Results {
             summary["explanation"] = self.explanation.join("\n").into();
             self.out.json(&summary.to_string());
         }
-        self.out.end().map(drop)
+        self.out.close()
     }
 }
 
