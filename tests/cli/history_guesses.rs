@@ -171,6 +171,16 @@ fn advice_about_initial_values_can_be_typed() {
     assert_status(register, "--initial 5", PASSES);
     assert_settled(register, &[Add("--initial nil", FAILS)]);
 
+    for (log, option) in [
+        ("A 0 1 read x \"k=v\"", r#""k=v""#),
+        ("A 0 1 read x \"YQ==\"", r#""YQ==""#),
+        ("A 0 1 append x a\nA 2 3 read x \"k=va\"", r#"x="k=v""#),
+        ("A 0 1 append \"id=1\" a\nA 2 3 read \"id=1\" olda", r#""id=1"=old"#),
+    ] {
+        assert!(check("en", log, "").out.contains(&format!("'{option}'")), "{log}");
+        assert_status(log, &format!("--initial {option}"), PASSES);
+    }
+
     // A shell must not remove the quotes that make `nil` a text.
     let text_nil = "A 0 1 append x a\nA 2 3 read x nila";
     assert!(check("en", text_nil, "").out.contains(r#"'x="nil"'"#));

@@ -136,6 +136,7 @@ pub(crate) fn initial_values(text: &str) -> Option<Vec<InitialValue>> {
     let sides: Vec<&str> = text.split(['=', '＝']).map(str::trim).collect();
     match sides[..] {
         [value] => Some(vec![InitialValue { key: None, value: words::value_of(value) }]),
+        _ if words::is_quoted(text) => Some(vec![InitialValue { key: None, value: words::value_of(text) }]),
         ["", _] | [_, ""] => None,
         [key, value] => {
             Some(vec![InitialValue { key: Some(words::text_of(key)), value: words::value_of(value) }])

@@ -69,14 +69,18 @@ fn split_quoted(text: &str) -> Parsed<'_, Option<(&str, &str)>> {
     if rest.starts_with(char::is_alphanumeric) { Ok(None) } else { Ok(Some((quoted, rest))) }
 }
 
+/// Whether one pair of quotes encloses a whole text.
+pub(super) fn is_quoted(text: &str) -> bool {
+    matches!(split_quoted(text), Ok(Some((_, ""))))
+}
+
 /// The text of a word, without its quotes.
 pub(super) fn text_of(word: &str) -> String {
     if word.is_ascii() && !matches!(word.as_bytes(), [b'"' | b'\'', ..]) {
         return word.into();
     }
 
-    let is_quoted = matches!(split_quoted(word), Ok(Some((_, ""))));
-    if is_quoted {
+    if is_quoted(word) {
         let mut inside = word.chars();
         let opening_quote = inside.next();
         inside.next_back();
