@@ -165,6 +165,20 @@ fn a_hidden_initial_value_excuses_no_other_violation() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn advice_neither_abbreviates_nor_wraps_an_initial_value() {
+    for word in ["v".repeat(128), "v".repeat(2_000), "k=v".repeat(70), "a/b".repeat(25)] {
+        let value = if word.contains('=') { format!("\"{word}\"") } else { word };
+        let log = format!("A 0 1 read x {value}");
+        for (language, options) in [("en", ""), ("zh", ""), ("en", "--initial nil")] {
+            let report = check(language, &log, options).out.replace('\'', "");
+            assert!(report.contains(&format!("`--initial {value}`")), "{report}");
+        }
+        assert_status(&log, &format!("--initial {value}"), PASSES);
+    }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn advice_about_initial_values_can_be_typed() {
     let register = "client,start,end,op,expected,value,result\nA,0,1,cas,nil,1,fail";
     assert!(check("en", register, "").out.contains("`--initial VALUE`"));
