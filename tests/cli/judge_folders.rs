@@ -151,6 +151,47 @@ fn the_files_of_one_run_do_not_pass_one_by_one() {
 }
 
 #[test]
+fn a_folder_for_each_node_does_not_pass_as_a_course() {
+    for prefix in ["", "node-", "Server_"] {
+        let names = ["a", "b", "c"].map(|node| format!("{prefix}{node}/t.jsonl"));
+        let place = class(&[(&names[0], part("a")), (&names[1], part("b")), (&names[2], part("c"))]);
+
+        let rows = ["a", "b", "c"].map(|node| format!("{prefix}{node}/t incomplete"));
+        assert_graded(&place, 3, &rows.each_ref().map(String::as_str));
+
+        let report = place.synod(&["judge", "class"]).out;
+        assert!(report.contains("named after that node") && report.contains("files together"), "{report}");
+        let files = names.map(|name| format!("class/{name}"));
+        assert_eq!(place.synod(&["judge", &files[0], &files[1], &files[2]]).code, Some(1));
+    }
+}
+
+#[test]
+fn only_a_lone_node_in_its_own_folder_loses_its_pass() {
+    let numbered = part("a").replace(r#""a""#, r#""n1""#);
+    let place = class(&[
+        ("1/t.jsonl", numbered.clone()),
+        ("a/t.jsonl", right()),
+        ("b/t.jsonl", part("a")),
+        ("na/t.jsonl", part("a")),
+        ("node1/t.jsonl", numbered.clone()),
+        ("node11/t.jsonl", numbered.clone()),
+        ("student1/t.jsonl", numbered),
+    ]);
+
+    let rows = [
+        "1/t incomplete",
+        "a/t partly",
+        "b/t partly",
+        "na/t partly",
+        "node1/t incomplete",
+        "node11/t partly",
+        "student1/t partly",
+    ];
+    assert_graded(&place, 3, &rows);
+}
+
+#[test]
 fn a_trace_of_one_node_passes_beside_other_students_and_other_clusters() {
     let place = class(&[
         ("ann/t1.jsonl", part("a")),
