@@ -276,6 +276,7 @@ fn float_arithmetic(left: f64, operator: Arithmetic, right: f64) -> f64 {
         Arithmetic::Multiply => left * right,
         Arithmetic::Divide => left / right,
         Arithmetic::WholeDivide => left.div_euclid(right),
-        Arithmetic::Remainder => left % right,
+        // As for integers, it is never negative. `rem_euclid` alone can return -0.0.
+        Arithmetic::Remainder => left.rem_euclid(right).abs(),
     }
 }

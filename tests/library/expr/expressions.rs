@@ -165,6 +165,19 @@ fn round_away_from_zero(value: Value, places: Option<i32>) -> Result<Value, mini
     Ok(Value::from((f64::try_from(value)? * scale).round() / scale))
 }
 
+/// Of equal items, such as 1 and 1.0, minijinja takes the first. Neither is wrong, so synod's results stay.
+fn last_maximum(items: Value) -> Result<Option<Value>, minijinja::Error> {
+    Ok(items.try_iter()?.max())
+}
+
+#[test]
+fn the_last_of_equal_items_is_the_maximum() {
+    let facts = facts("raft");
+    for (text, value) in [("[2 / 2, 1]|max", "1"), ("[1, 2 / 2]|max", "1.0")] {
+        assert_eq!(question(text, &facts).value(&facts).unwrap(), value, "{text}");
+    }
+}
+
 #[test]
 fn a_half_is_rounded_away_from_zero() {
     let facts = facts("raft");
@@ -176,10 +189,26 @@ fn a_half_is_rounded_away_from_zero() {
 }
 
 #[test]
+fn a_remainder_is_the_same_for_integers_and_fractions() {
+    let facts = facts("raft");
+    let value = |text: &str| question(text, &facts).value(&facts).unwrap();
+    assert_eq!(value("(-2.5) % 3"), "0.5");
+    assert_eq!(value("(-6 / 2) % 3"), "0.0");
+
+    for left in -7..=7 {
+        for right in [-3, 2, 3] {
+            let text = format!("({left} / 1) % ({right}) == ({left}) % ({right})");
+            assert_eq!(value(&text), "true", "{text}");
+        }
+    }
+}
+
+#[test]
 fn results_agree_with_minijinja() {
     let facts = facts("raft");
     let (context, mut env) = (Value::from(context(&facts)), Environment::new());
     env.add_filter("round", round_away_from_zero);
+    env.add_filter("max", last_maximum);
     let (mut answered, mut runner) = (0, TestRunner::deterministic());
     for strategy in conditions(3) {
         for _ in 0..by_tier(100, 2_000) {
