@@ -5,8 +5,8 @@
 //! read.
 //!
 //! To check a lesson is to play it and to test the *claims* that its text makes about the run, some of which need a
-//! search. The result is called its `CheckReport`. A `LessonProblem` is a position in the file with a `Diagnostic` in
-//! its field `trouble`, whose kind is told by the catalog key of its message.
+//! search. The result is called its [`CheckReport`]. A [`LessonProblem`] is a position in the file with a [`Diagnostic`],
+//! whose kind is told by the catalog key of its message.
 
 mod problem_printer;
 

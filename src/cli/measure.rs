@@ -1,9 +1,9 @@
 //! `synod measure`: runs a script a thousand times, and prints the distribution of a value.
 //!
 //! Each run has another seed. With `--vary`, the runs are repeated for each *variant*, which is one combination of the
-//! varied settings. The `Plan` lists the variants in its field `choices`, and `Values` has one result for each run. A
-//! result is a number, or a *flag* if the expression is true or false. A run that a command stops is *unfinished*: it is
-//! left out of the results, and the first one is reported as the error.
+//! varied settings. [`Plan::variants`] lists them, and [`Values`] has one result for each run. A result is a number, or a
+//! *flag* if the expression is true or false. A run that a command stops is *unfinished*: it is left out of the
+//! results, and the first one is reported as the error.
 
 use super::args::MeasureArguments;
 use super::report::{self, CommandResult, Failure, ProgressLine};

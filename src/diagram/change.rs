@@ -1,7 +1,9 @@
 //! Describes the differences between two diagrams as text, for plain mode and screen readers.
 //!
 //! A diagram has a [`Card`] for each node, with its role, some fields such as its term, and its row of the table of
-//! logs. Each field and column is identified by its name, its `word`.
+//! logs. Each field and column is identified by the key of its name, such as [`CardLine::label_key`].
+//!
+//! [`CardLine::label_key`]: crate::diagram::contents::CardLine::label_key
 
 use super::contents::{Card, Diagram, TableColumn};
 use crate::i18n::MessageCatalog;

@@ -8,9 +8,9 @@
 //!
 //! | Row | Meaning |
 //! |---|---|
-//! | `Fact::value("sent", "number", read)` | The fact `sent` is a number, and the function `read` computes it. |
-//! | `Fact::special("messages", "list of messages")` | Its value is no `Datum`, so `lookup_special` computes it. |
-//! | `FactName::new("up", "true or false")` | The name and type of a field, whose value its owner supplies |
+//! | [`Fact::from_state`] with `"sent", "number", read` | The fact `sent` is a number, and the function `read` computes it. |
+//! | [`Fact::from_evaluator`] with `"messages", "list of messages"` | Its value is no `Datum`, so [`lookup_special`] computes it. |
+//! | [`FactSignature::new`] with `"up", "true or false"` | The name and type of a field, whose value its owner supplies |
 //!
 //! A type is written in English, because `synod facts` prints it. The type checker reads it too: `list of` begins a
 //! list, words in single quotes are the possible values, and a list in parentheses holds the arguments of a function.

@@ -5,8 +5,8 @@
 //!
 //! A [`VoteCollection`] is any attempt to collect a quorum: an election, a round of promises, or the replication of an
 //! entry. The screen draws it as a meter with one [`VoteStatus`] for each node. If n1 campaigns, for example, its own
-//! answer is `Yes`, that of n2 is `YesInFlight` while its vote is in flight, and that of n3 is `Lost` if its link is
-//! cut.
+//! answer is [`VoteStatus::Yes`], that of n2 is [`VoteStatus::YesInFlight`] while its vote is in flight, and that of n3 is
+//! [`VoteStatus::Undeliverable`] if its link is cut.
 
 use super::{AnyInFlight, Datum, Facts, MAX_NODES, MessageKind, NodeFacts, NodeId, NodeSet, UiText};
 

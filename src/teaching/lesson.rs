@@ -3,9 +3,9 @@
 //! [`read`] parses a file into a [`Lesson`], or reports every error with its line and column. [`markup`] is the markup
 //! language of lesson texts, and [`article`] has the tutorial excerpts that some lessons execute. [`playthrough`] plays
 //! a lesson once to compute the facts that its texts and questions refer to; a [`Runner`] leads a learner through the
-//! result. `way` tells whether an exercise can still be solved, and
-//! [`check`] verifies the lesson's claims. [`library()`] lists the built-in lessons, [`course`] is the
-//! route through them, [`from_script`] turns incident scripts into lessons, and [`template`] generates starter templates.
+//! result. [`solver`] tells whether an exercise can still be solved, and [`check`] verifies the lesson's claims.
+//! [`library()`] lists the built-in lessons, [`course`] is the route through them, [`from_script`] turns incident
+//! scripts into lessons, and [`template`] generates starter templates.
 
 pub mod article;
 pub(crate) mod cards;

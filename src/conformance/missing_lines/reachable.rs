@@ -8,8 +8,8 @@
 //! out.
 //!
 //! Two sources say what else has happened. `recording.evidence` covers the whole trace, including later lines, and the
-//! safety history covers the votes, leaders and committed entries up to this step. `log.common(other)` is the length of
-//! the prefix that two logs share.
+//! safety history covers the votes, leaders and committed entries up to this step. [`Log::common_prefix_len`] is the
+//! length of the prefix that two logs share.
 
 use super::{MAX_STEPS, MissingLines};
 use crate::conformance::compare::Case;

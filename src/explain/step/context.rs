@@ -3,7 +3,7 @@
 //! A narrator asks a [`StepContext`] for facts that the step does not show. A [`StepDescriber`] replays the steps of a
 //! history and provides the scene of each.
 //!
-//! A *moment* is the state after a step. Its `mark` summarizes that step, including the messages that it sent.
+//! A *moment* is the state after a step. [`Moment::summary`] describes that step, including the messages that it sent.
 
 use super::StepDescription;
 use crate::model::{AnyEnvelope, Event, InjectedBug, NodeFacts, NodeId, SafetyHistory};

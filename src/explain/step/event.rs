@@ -3,8 +3,8 @@
 //! [`statement`] is the form that a description ranks with the node's actions. [`describe`] and [`sent`] are the full
 //! sentences that come before and after those actions.
 //!
-//! A text is a [`UiText`]: the key of an entry in the message catalog, with named arguments. Message types are
-//! matched by their names in scripts (`line`).
+//! A text is a [`UiText`]: the key of an entry in the message catalog, with named arguments. Message types are matched
+//! by their names in scripts ([`MessageKind::script_name`]).
 
 use super::sentence::{self, reference_catalog};
 use super::statement::Detail;

@@ -1,7 +1,9 @@
 //! Recognizes heartbeats that change nothing, without a replay.
 //!
-//! Explanations skip such *idle* steps. The timeline keeps a summary of each step (its `mark`), which says what the
-//! step may have changed and sent, and that is enough to tell.
+//! Explanations skip such *idle* steps. The timeline keeps a summary of each step ([`Moment::summary`]), which says what
+//! the step may have changed and sent, and that is enough to tell.
+//!
+//! [`Moment::summary`]: crate::sim::history::Moment::summary
 
 use crate::model::{AnyEnvelope, Event};
 use crate::protocol::classify::{is_acknowledgment, is_catch_up, is_heartbeat, is_rejection, is_reply};

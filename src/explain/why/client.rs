@@ -1,8 +1,9 @@
 //! Explains the answer to a client request: the event that gave it, or why there is none.
 //!
-//! Users number requests from 1, and the list of clients indexes them from 0. A request's [`RequestStatus`] is `Told`
-//! once the client has a reply, `Refused` if it was rejected, `Nothing` while it is pending, and `Unknown` if it is
-//! *abandoned*: it will never be answered, for instance because its node has crashed.
+//! Users number requests from 1, and the list of clients indexes them from 0. A request is
+//! [`RequestStatus::Acknowledged`] once the client has a reply, [`RequestStatus::Refused`] if it was rejected,
+//! [`RequestStatus::Pending`] while the client waits, and [`RequestStatus::Unknown`] if it is *abandoned*: it will never be
+//! answered, for instance because its node has crashed.
 
 use super::action::ExplainedAction;
 use super::inquiry::Inquiry;

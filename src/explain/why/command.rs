@@ -1,7 +1,7 @@
 //! Answers `why-not` for a command: why it is rejected now or, if it is possible, what it would do.
 //!
 //! For example, `why-not deliver m3` says that the receiver of m3 is down, and names the step of its crash. An answer
-//! is [`WhyAnswer`]: its sentences, and the steps that are their evidence (`moments`).
+//! is a [`WhyAnswer`]: its sentences, and the steps that are their evidence ([`WhyAnswer::evidence_steps`]).
 
 use super::causal_history::MessageFate;
 use super::client::is_newest_rejected;

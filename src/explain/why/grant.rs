@@ -2,8 +2,11 @@
 //!
 //! The request was never sent, has not arrived, was refused, or was granted. The answer says which, with the reason.
 //!
-//! A [`GrantKind`] has a name (`word`), the type of its request (`asks`) and of its reply (`grants`), and possibly a
-//! field of the reply that says yes or no (`flag`). Message types are compared by their names in scripts (`line`).
+//! [`GrantKind::request_kind`] and [`GrantKind::reply_kind`] are the types of the two messages, and
+//! [`GrantKind::granted_field`] is the field of the reply that says yes or no, if there is one. Message types are
+//! compared by [`MessageKind::script_name`], and [`GrantKind::question`] selects the texts.
+//!
+//! [`MessageKind::script_name`]: crate::model::MessageKind::script_name
 
 use super::causal_history::{MessageFate, sent};
 use super::inquiry::Inquiry;

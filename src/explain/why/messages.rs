@@ -1,7 +1,9 @@
 //! Finds messages in the history, and follows them to their delivery or loss.
 //!
-//! Steps are numbered from 1. The timeline keeps a summary of each (its `mark`), which lists the messages that it
-//! sent, so that nothing here needs a replay.
+//! Steps are numbered from 1. The timeline keeps a summary of each ([`Moment::summary`]), which lists the messages that
+//! it sent, so that nothing here needs a replay.
+//!
+//! [`Moment::summary`]: crate::sim::history::Moment::summary
 
 use super::{CausalHistory, WhyAnswer};
 use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, UiText};

@@ -1,8 +1,8 @@
 //! Answers `why` about the state of a node: the value of a field, and the event since which it has had that value.
 //!
 //! For example, `why vote n2` is answered with the node that n2 has voted for and the step in which it did. An answer
-//! is [`WhyAnswer`]: its sentences (`says`), and the steps that are their evidence (`moments`), where 0 is the start.
-//! A field's `word` is its name in questions.
+//! has [`WhyAnswer::sentences`], and [`WhyAnswer::evidence_steps`] lists the steps that are their evidence, where 0 is the
+//! start. Questions refer to a field by its [`Field::why_name`].
 
 use super::causal_history::sent;
 use super::inquiry::Inquiry;

@@ -54,7 +54,7 @@ impl Clients {
     }
 
     /// Visits the requests in the order of their numbers. Unlike [`Clients::newest_first`], this includes those beyond
-    /// `count`, which a search can lower.
+    /// [`Clients::next_number`], which a search can lower.
     fn for_each_request(&self, mut visit: impl FnMut(u64, &Arc<Request>)) {
         self.requests.for_each(|number, request| {
             if let Some(request) = request {

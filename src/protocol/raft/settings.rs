@@ -1,13 +1,14 @@
 //! Raft's timers and options.
 //!
-//! A timer is declared as `Timer::new(name, index, draw, range)`. The index is its position in the protocol's list of
-//! timers. `draw` identifies its random draws, and must never change, because seeded runs depend on it. The last
-//! argument gives the range of its timeouts in milliseconds.
+//! A timer is declared as `Timer::new(name, index, random_stream, range)`. The index is its position in the protocol's
+//! list of timers. [`Timer::random_stream`] identifies its random draws, and must never change, because seeded runs
+//! depend on it. The last argument gives the range of its timeouts in milliseconds.
 //!
-//! An option is declared as `ProtocolOption::new(name, index, keywords, default)`. The index, which each option has
-//! for itself, says where a configuration stores its value. With `numbers` the option also accepts a positive number,
-//! and with `spans` a range such as `150..300`. An `extra` option is an extension, which traces mention only if it is
-//! on. `ProtocolOption::extra(name, index)` declares one that is `on` or `off`, and off by default.
+//! An option is declared as `ProtocolOption::new(name, index, keywords, default)`. The index, which each option has for
+//! itself, says where a configuration stores its value. With [`ProtocolOption::accepts_number`] the option also accepts a
+//! positive number, and with [`ProtocolOption::accepts_range`] a range such as `150..300`. [`ProtocolOption::is_extension`]
+//! marks an extension, which traces mention only if it is on. [`ProtocolOption::extension`] declares one that is `on` or
+//! `off`, and off by default.
 
 use crate::model::{ProtocolOption, Timer};
 use crate::protocol::election_timeouts::{timeouts_ms, timeouts_option};
@@ -18,7 +19,7 @@ pub static ELECTION_TIMEOUTS: ProtocolOption = timeouts_option(2);
 /// How long a follower or candidate waits for a leader.
 pub static ELECTION: Timer = Timer::new("election", 0, 3, |config| timeouts_ms(&ELECTION_TIMEOUTS, config));
 
-/// Shows the followers that the leader is up. It fires again and again, which `beats` says.
+/// Shows the followers that the leader is up. It fires again and again, which [`Timer::is_heartbeat`] says.
 pub static HEARTBEAT: Timer = Timer { is_heartbeat: true, ..Timer::new("heartbeat", 1, 4, |_| 50..=50) };
 
 /// How long a leader waits for answers of a majority: the same as a follower for a leader (dissertation, §6.2). It runs

@@ -6,8 +6,8 @@
 //! In JSON, a participant has a `balance`, the transaction that it has `prepared`, and the `transactions` with their
 //! states, such as `{"1": "commit"}`. The coordinator has its `transactions`, and the votes on those that are `open`.
 //!
-//! Below, `before` is the node before the step, `expected` the built-in node after it, and `node` or `actual` the
-//! node with the program's state. A disk's `fates` are the states of its transactions.
+//! Below, `before` is the node before the step, `expected` the built-in node after it, and `node` or `actual` the node
+//! with the program's state. The *fates* are the states of the transactions in [`Disk::transactions`].
 
 use super::coordinator::{OpenTransaction, commit_result, ticket};
 use super::indexed_disk::IndexedDisk;

@@ -3,7 +3,8 @@
 //! [`paxos`](super::paxos) then judges each [`Instance`] without regard to the protocol that it came from.
 //!
 //! An *instance* is one agreement on one value. Its acceptors show only their last proposals, so the rest comes from
-//! the run's safety history, whose [`PaxosRecord`] record every value that was proposed (`issued`) and every acceptance.
+//! the run's safety history, whose [`PaxosRecord`] holds every value that was proposed ([`PaxosRecord::proposed`]) and
+//! every acceptance.
 
 use super::acceptors::Accepted;
 use super::{Value, runs_protocol, value_of};

@@ -3,8 +3,8 @@
 //! A row sets what the client knows beside what is true. The two differ when a reply is lost, for example: the client
 //! has no reply, but its write is committed. Such a truth is called the *fate* of the write.
 //!
-//! An attempt's answer is `Nothing` while the client waits, `Unknown` if no reply will come, `Refused` if the node has
-//! rejected it, and `Told` once there is a reply.
+//! An attempt is [`RequestStatus::Pending`] while the client waits, [`RequestStatus::Unknown`] if no reply will come,
+//! [`RequestStatus::Refused`] if the node has rejected it, and [`RequestStatus::Acknowledged`] once there is a reply.
 
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;

@@ -86,7 +86,7 @@ pub struct NodeOutcome {
 pub struct ExpandedState<'a> {
     /// Its encoding.
     pub encoded: &'a [u32],
-    /// The part of `row` that holds the nodes.
+    /// The part of [`Self::encoded`] that holds the nodes.
     pub hosts: &'a [HostNumber],
     /// The nodes that are up and not paused.
     pub live: NodeSet,

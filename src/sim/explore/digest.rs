@@ -3,8 +3,9 @@
 //! The parts are messages and *hosts*. A host is a node's state together with its disk and timers.
 //!
 //! A digest is computed under a [`NodeRenaming`], so that symmetry reduction can compare parts as if their nodes had
-//! other names. `NodeRenaming::IDENTITY` leaves all names as they are, and `NodeRenaming::only(node)` makes all nodes but
-//! one anonymous. A digest of the second kind is called a *mark*, and captures what a part says about that node.
+//! other names. [`NodeRenaming::IDENTITY`] leaves all names as they are, and [`NodeRenaming::distinguishing`] makes all
+//! nodes but one anonymous. A digest of the second kind is called a *mark*, and captures what a part says about that
+//! node.
 //!
 //! [Server symmetry](super::server_symmetry) needs marks. It splits a Paxos node into two halves: its proposer is the
 //! *client*, and its acceptor the *server*.

@@ -153,7 +153,7 @@ impl<P: Protocol> MoveGenerator<P> {
     }
 
     /// Adds the messages that are certainly in flight after a move to the draft. The others are left out: the requests
-    /// that the move supersedes are collected in `self.superseded`, and its reply is returned.
+    /// that the move supersedes are collected in [`MoveGenerator::superseded_requests`], and its reply is returned.
     #[inline]
     fn draft_certain_messages(&mut self, step: NodeStep<'_>) -> Option<MessageNumber> {
         let known = &self.tables.interned;

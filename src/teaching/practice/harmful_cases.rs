@@ -5,8 +5,8 @@
 //!
 //! The runs with such cases are precomputed. `assets/generated/harmful-cases.txt` lists the protocol, question, right
 //! answer, wrong answer and seed of each. The consequences are recomputed each time. The ignored test
-//! `elsewhere_is_found_again` searches for missing rows, and adds them if `UPDATE_GOLDENFILES` is set. A row is never
-//! replaced, because it may be the last question of a seeded exam.
+//! `heavy_elsewhere_is_found_again` searches for missing rows, and adds them if `UPDATE_GOLDENFILES` is set. A row is
+//! never replaced, because it may be the last question of a seeded exam.
 
 use super::case::PracticeCase;
 use super::consequence::Consequence;

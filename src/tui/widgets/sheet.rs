@@ -2,15 +2,15 @@
 //!
 //! Each row has a [`TextRole`], which says what kind of text it is and decides its style:
 //!
-//! | Tone                | Text                                                       |
-//! |---------------------|------------------------------------------------------------|
-//! | `Important`, `Explanation`       | an important sentence, and an explanation                  |
-//! | `Earlier`, `Conclusion`       | earlier text, and the conclusion                           |
-//! | `Open(selected)`    | an option of a question that is not answered yet           |
-//! | `Answer(correct)`   | the option that the learner chose                          |
-//! | `Right`, `OtherOption`     | the right option if that was another one, and the others   |
-//! | `Aim(reached)`      | a condition that the learner has to reach                  |
-//! | `Message(selected)` | a message that the learner can deliver                     |
+//! | Role | Text |
+//! |---|---|
+//! | [`TextRole::Important`], [`TextRole::Explanation`] | an important sentence, and an explanation |
+//! | [`TextRole::Earlier`], [`TextRole::Conclusion`] | earlier text, and the conclusion |
+//! | [`TextRole::OpenOption`] (whether it is selected) | an option of a question that is not answered yet |
+//! | [`TextRole::Answer`] (whether it is correct) | the option that the learner chose |
+//! | [`TextRole::Right`], [`TextRole::OtherOption`] | the right option if that was another one, and the others |
+//! | [`TextRole::Condition`] (whether it is reached) | a condition that the learner has to reach |
+//! | [`TextRole::Message`] (whether it is selected) | a message that the learner can deliver |
 //!
 //! Options have a background, white marks the next step, and red and green have a symbol. The name of a node is written
 //! in its *hue*, the number of the color that the node has in the diagram.

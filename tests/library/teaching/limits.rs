@@ -74,7 +74,7 @@ fn is_unsafe(letter: char) -> bool {
         || matches!(letter, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
-/// Checks and plays malicious lessons. The output of the check contains `says`.
+/// Checks and plays malicious lessons. The output of the check contains `expected_text`.
 fn harmless(name: &str, files: &[(&str, Vec<u8>)], expected_text: &str) {
     let folder = tempfile::tempdir().unwrap();
     for (file, bytes) in files {

@@ -2,8 +2,8 @@
 //! input methods and PDFs.
 //!
 //! A line can be read as *words*, which only spaces separate, or as *tokens*, which parentheses and connectors such as
-//! `->` separate too. So `get(x) -> 1` has three words, and its tokens are `get`, `(`, `x`, `)` and `1`. `fold` and
-//! `fold_char` replace lookalikes with their ASCII forms.
+//! `->` separate too. So `get(x) -> 1` has three words, and its tokens are `get`, `(`, `x`, `)` and `1`.
+//! [`fold_to_ascii`] and [`fold_char`] replace lookalikes with their ASCII forms.
 
 use super::input::{Parsed, Problem, split_string, unescape};
 use crate::model::linearizability::operation::is_nil;

@@ -73,7 +73,7 @@ impl Survey<'_> {
         self.questions_for(actions)
     }
 
-    /// Like [`Survey::about_recent_deeds`], without the actions of nodes that have since crashed.
+    /// Like [`Survey::about_recent_actions`], without the actions of nodes that have since crashed.
     pub(super) fn about_remembered_actions(&mut self) -> Vec<Question> {
         let mut actions = self.actions_since(0);
         actions.retain(|action| !self.has_crashed_since(action));

@@ -1,9 +1,8 @@
 //! What an acceptor can grant a proposer: a promise, and an acceptance. Both the vote meter and `why-not` use this.
 //!
-//! A [`GrantKind`] has a name (`word`), the type of the request (`asks`) and the type of the reply (`grants`). Paxos
-//! refuses with a message of another type, so no `flag` in the reply says yes or no. The vote meter shows a
-//! [`VoteCollection`], which has an answer for each acceptor: it has agreed or must refuse, or the request or the reply
-//! is in flight.
+//! Each is a [`GrantKind`], which names the types of the request and of the reply. Paxos refuses with a message of
+//! another type, so it needs no [`GrantKind::granted_field`]. The vote meter shows a [`VoteCollection`], which has an
+//! answer for each acceptor: it has agreed or must refuse, or the request or the reply is in flight.
 
 use super::safety_history::paxos_record;
 use crate::model::{

@@ -4,8 +4,8 @@
 //! ballot at all. So the expected step is first adjusted to the program's choices. Then the state must be equal, the
 //! required messages must have been sent, any other message must be safe, and the disk must be up to date.
 //!
-//! Below, `before` is the node before the step, `actual` the node with the program's state, and `expected` the
-//! built-in node after the step. A proposer's `wish` is the value of its client.
+//! Below, `before` is the node before the step, `actual` the node with the program's state, and `expected` the built-in
+//! node after the step. [`Proposer::client_value`] is the value that a proposer's client has requested.
 
 use crate::model::{Command, NodeId, NodeSet, Reason};
 use crate::protocol::paxos::{Disk, Message, Out, Paxos, Phase, Proposer, rules};

@@ -4,9 +4,9 @@
 //! [`GrantRequest`] describes how to read that from the state and the messages. The vote meter ([`vote_collection`]) and `why-not`
 //! both use these descriptions.
 //!
-//! A [`GrantKind`] names the type of the request (`asks`), the type of the reply (`grants`), and the reply's field that
-//! says yes or no (`flag`). A [`VoteCollection`] has an answer for each voter: it has agreed or refused, or the request
-//! or the reply is in flight.
+//! A [`GrantKind`] names the type of the request ([`GrantKind::request_kind`]), the type of the reply
+//! ([`GrantKind::reply_kind`]), and the reply's field that says yes or no ([`GrantKind::granted_field`]). A
+//! [`VoteCollection`] has an answer for each voter: it has agreed or refused, or the request or the reply is in flight.
 
 use crate::model::why_not::MessagePredicate;
 use crate::model::{

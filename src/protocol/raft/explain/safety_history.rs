@@ -4,9 +4,9 @@
 //! overwrites its vote and its entries. So [`record_change`] adds each vote, leader and applied entry to
 //! [`RaftRecord`], which no server can read. Primary-backup replication uses the same record for its writes.
 //!
-//! `committed` and `applied` are the same log unless servers have applied different entries. Then `committed` is the
-//! longest of their logs, and `applied` has the first entry that was applied at each index. `a.common(b)` is the
-//! length of the prefix that two logs share.
+//! [`RaftRecord::longest_applied`] and [`RaftRecord::first_applied`] are the same log unless servers have applied different
+//! entries. Then the former is the longest of their logs, and the latter has the first entry that was applied at each
+//! index. [`Log::common_prefix_len`] is the length of the prefix that two logs share.
 
 use crate::model::safety::epoch_node_key;
 use crate::model::{

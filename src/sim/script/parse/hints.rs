@@ -5,7 +5,7 @@
 //! something else.
 //!
 //! A verb has a *stored name*, such as `crash`, and perhaps aliases, such as `kill`. A *synonym*, such as `stop`, is
-//! not accepted, and only leads to a hint. The hint goes into the field `nearest` of the [`Diagnostic`].
+//! not accepted, and only leads to a hint. The hint goes into [`Diagnostic::suggestion`].
 
 use super::names::{canonical_verb, displayed_verb, displayed_verbs, syntax_examples};
 use super::time::parse_time_range;

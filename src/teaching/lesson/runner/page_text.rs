@@ -3,9 +3,9 @@
 //! Each text is filled with the facts of the state in which it is read: a question with those before its beats, and a
 //! caption with those after its beat.
 //!
-//! A *beat* is a few commands with a sentence, its *caption*. A task's pages are its `Text`, an `Animation` that animates
-//! each beat, the learner's `LearnerRun` in an exercise, and the `Answer` with the conclusion. `Exam` and `End` close the
-//! lesson.
+//! A *beat* is a few commands with a sentence, its *caption*. A task's pages are its text ([`Page::Text`]), an animation
+//! of each beat ([`Page::Animation`]), the learner's turn in an exercise ([`Page::Exercise`]), and the conclusion
+//! ([`Page::Answer`]). [`Page::Exam`] and [`Page::End`] close the lesson.
 
 use super::{Page, Runner};
 use crate::model::Facts;

@@ -273,7 +273,7 @@ fn name_doomed_request(commit: &mut Statement, leader_log: &Log, context: &StepC
     let clients = context.cluster.clients();
     let requests =
         clients.newest_first().filter(|(_, request)| Some(&request.command) == rival.command.as_ref());
-    // Each request lists its `earlier` attempts.
+    // Each request lists its earlier attempts.
     let attempts: usize = requests.map(|(_, request)| 1 + request.earlier_attempts.len()).sum();
 
     if attempts == 1 && context.cluster.facts().assumptions_hold() {

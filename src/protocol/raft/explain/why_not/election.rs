@@ -18,7 +18,8 @@
 //! - `FirstOf` uses the first of its alternatives that yields a sentence.
 //!
 //! A [`TrialElection`] holds up to three results: the `first` election, the `last` one, which is a second try if the
-//! first was lost, and a `later` one after the timers of the other servers have fired.
+//! first was lost, and [`TrialElection::after_other_timeouts`], which is held after the timers of the other servers have
+//! fired.
 
 use super::{in_term, is_responsive, leader_in_term, running, server, servers, with_count};
 use crate::model::why_not::{ElectionResult, TrialElection, TrialStart};
