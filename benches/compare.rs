@@ -1,4 +1,4 @@
-//! Measures what comparing two runs costs: `cargo bench --bench compare`. Nothing here passes or fails.
+//! Measures what comparing two runs costs: `cargo bench --bench compare`.
 //!
 //! - `memory`: the lab plays at top speed without a majority. Only its history should grow, by the same in each minute.
 //!   The yardstick is the same lab without a comparison.

@@ -1,8 +1,8 @@
 //! Measures how time and memory grow with the number of requests: `cargo bench --bench long_runs`.
 //!
 //! Each command runs in a process of its own, in every protocol. The yardstick is linear growth: ten times as many
-//! requests should take at most 15 times the time and memory. Memory is read from `/proc`, so only Linux reports it.
-//! Nothing here passes or fails. An argument selects commands, as in `cargo bench --bench long_runs -- page`.
+//! requests should take at most 15 times the time and memory. Memory is read from `/proc`, so only Linux reports it. An
+//! argument selects commands, as in `cargo bench --bench long_runs -- page`.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,8 +1,8 @@
 //! How soon a lost exercise says so, in the build of `cargo run`: `cargo bench --profile dev --bench losses`.
 //!
 //! Seeded keys play each built-in exercise until it is won or lost. The search runs on this thread, and is timed from
-//! the key to the notice, and on to the blamed move. An argument selects the lessons whose id contains it. The yardstick
-//! is the model checker on a new Raft cluster. Nothing here passes or fails.
+//! the key to the notice, and on to the blamed move. An argument selects the lessons whose id contains it. The
+//! yardstick is the model checker on a new Raft cluster.
 //!
 //! In each mission, seeded keys lead to a position, and every search on the way to the win is timed from `H` to its
 //! offer. The argument `missions` selects only these.

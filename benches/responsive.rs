@@ -2,7 +2,7 @@
 //!
 //! It plays the labs, every lesson, practice and both search boxes at 80×24, and times each key with the frame after
 //! it. The ticks between keys are timed too, because a key waits for them. An argument such as `lessons` selects one
-//! part. The yardstick is a key that changes nothing on the home screen. Nothing here passes or fails.
+//! part. The yardstick is a key that changes nothing on the home screen.
 //!
 //! `cargo bench --bench responsive -- every-key` is meant for an optimized build, and runs only if it is named. It times
 //! each key, menu item and `:show` of the lab in long runs. Its times are the processor time of the screen's thread,

@@ -1,8 +1,8 @@
 //! Measures the speed of the screen: `cargo bench --bench screen`.
 //!
 //! Each figure is measured in a pseudo-terminal or on a buffer. The reference is measured in the same run: a bare
-//! ratatui program that draws a frame, and another one for each key. Nothing here passes or fails. With the
-//! argument `journals`, it measures only what the number of recorded runs costs.
+//! ratatui program that draws a frame, and another one for each key. With the argument `journals`, it measures only
+//! what the number of recorded runs costs.
 
 #![allow(
     clippy::unwrap_used,

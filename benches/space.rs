@@ -1,7 +1,7 @@
 //! Measures the speed of the sequence diagram: `cargo bench --bench space`.
 //!
 //! Each frame is one event further up than the last, as when a key is held down. The references are the same pane after
-//! 100 events, and the lab without it. Nothing here passes or fails.
+//! 100 events, and the lab without it.
 
 #![allow(
     clippy::unwrap_used,

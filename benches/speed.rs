@@ -1,6 +1,6 @@
 //! Measures the speed of runs: `cargo bench --bench speed`.
 //!
-//! Some figures have a reference from the same run: the same operation early in a run. Nothing here passes or fails.
+//! Some figures have a reference from the same run: the same operation early in a run.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,7 +1,6 @@
 //! Measures how long a pair of runs takes to recompute: `cargo bench --bench tradeoffs`.
 //!
-//! The yardstick replays the events of the same two runs, without parsing, scheduling or clients. Nothing here passes
-//! or fails.
+//! The yardstick replays the events of the same two runs, without parsing, scheduling or clients.
 
 #![allow(
     clippy::unwrap_used,

@@ -1,6 +1,6 @@
 //! Measures `synod what-if`: `cargo bench --bench what_if`. It needs Python 3.
 //!
-//! The yardsticks are the model checker on the same bug, and the Python server on its own. Nothing here passes or fails.
+//! The yardsticks are the model checker on the same bug, and the Python server on its own.
 
 #![allow(
     clippy::unwrap_used,

@@ -8,6 +8,15 @@
 //!   output of a handler shows that. A trace does not, since a program may do the work later in another thread.
 //! - [`Deviation`] is the table of safe departures from the paper, which the rules consult.
 //!
+//! Each rule takes one [`Step`] of one node, with its state `before` and `after` and the messages that it has `sent`,
+//! and returns `Ok` or a [`Breach`]. In `Breach::new(&COMMIT, "commit")`, the constant is the requirement of the paper
+//! that is broken, and the string names the sentence that describes what the node did. [`Breach::comparing`] adds the
+//! actual and the expected value, and [`require`] fails unless its condition holds.
+//!
+//! A rule is skipped unless the step [knows](Step::knows) the fields that it needs, since a trace may never record
+//! them. A *stale* message is one from an earlier term. The step [permits](Step::permits) a deviation under the
+//! condition in its row of the table.
+//!
 //! Not stated here: what depends on several steps (`liveness`), on other nodes (`senders`), or on the extensions.
 
 use super::{Fields, RecordedState};

@@ -121,6 +121,11 @@ impl<'a> OverviewInput<'a> {
 }
 
 /// The rounds in progress and the state of every node.
+///
+/// It is plain data that the lab draws: a summary line, some rounds and a table. A [`TrackedRound`] shows how far one
+/// exchange of messages has come, as a position in a list of phases. The table has a row for each node, with columns
+/// for its state and a grid of [`Tile`]s. Strings such as `table.ballot` are keys in the message catalog, and a *hue*
+/// is the number of a color.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Overview {
     /// The main facts for a status line, such as the term and the leader.

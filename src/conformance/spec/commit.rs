@@ -1,13 +1,6 @@
 //! Committing, applying and compacting entries (§5.3, §5.4.2, §7).
 //!
-//! Each rule takes one `Step` of one node, with its state `before` and `after`, and returns `Ok` or a `Breach`. In
-//! `Breach::new(&COMMIT, "commit")`, the constant is the requirement of the paper that is broken, and the string names
-//! the sentence that describes what the node did. `comparing` adds the actual and the expected value, and
-//! `require(condition, breach)` fails unless the condition holds.
-//!
-//! A rule is skipped unless the step `knows` the fields that it needs, since a trace may never record them. A *stale*
-//! message is one from an earlier term, and a `Deviation` is a safe departure from the paper, which the step `permits`
-//! under its condition.
+//! The [specification](crate::conformance::spec) explains how to read a rule about commits.
 
 use super::requirements::{CHECK, COMMIT, COMPACT, FOLLOW, OWN_TERM, STALE_ENTRIES};
 use super::{Breach, Deviation, Input, Step, Verdict, require};

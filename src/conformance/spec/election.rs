@@ -3,14 +3,7 @@
 //! For each of the three fields, the input determines the [`Expected`] value, and the requirement that demands it. The
 //! rule then compares that with the value that the node reports.
 //!
-//! Each rule takes one `Step` of one node, with its state `before` and `after`, and returns `Ok` or a `Breach`. In
-//! `Breach::new(&NEWER_TERM, "keeps-vote")`, the constant is the requirement of the paper that is broken, and the
-//! string names the sentence that describes what the node did. `comparing` adds the actual and the expected value, and
-//! `require(condition, breach)` fails unless the condition holds.
-//!
-//! A rule is skipped unless the step `knows` the fields that it needs, since a trace may never record them. A *stale*
-//! message is one from an earlier term, and a `Deviation` is a safe departure from the paper, which the step `permits`
-//! under its condition.
+//! The [specification](crate::conformance::spec) explains how to read a rule about elections.
 
 use super::requirements::{
     ELECTION, GRANT, MAJORITY, NEWER_TERM, ONE_VOTE, PERSIST_VOTE, Requirement, STALE_VOTE, TIMER,

@@ -1,13 +1,6 @@
 //! The messages that a node may send: requests agree with its state, and replies also with what they answer.
 //!
-//! Each rule takes one `Step` of one node, with its state `before` and `after`, and returns `Ok` or a `Breach`. In
-//! `Breach::new(&ONE_VOTE, "yes")`, the constant is the requirement of the paper that is broken, and the string names
-//! the sentence that describes what the node did. `comparing` adds the actual and the expected value, and
-//! `require(condition, breach)` fails unless the condition holds.
-//!
-//! A rule is skipped unless the step `knows` the fields that it needs, since a trace may never record them. A *stale*
-//! message is one from an earlier term, and a `Deviation` is a safe departure from the paper, which the step `permits`
-//! under its condition.
+//! The [specification](crate::conformance::spec) explains how to read a rule about messages.
 
 use super::requirements::{
     ACKNOWLEDGE, CHECK, GRANT, ONE_VOTE, PERSIST_LOG, PERSIST_VOTE, REPLY_TERM, Requirement, SEND_ENTRIES,

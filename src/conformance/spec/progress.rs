@@ -1,10 +1,8 @@
 //! What a handler must do, because the cluster would make no progress without it.
 //!
-//! Each duty takes one `Step` of one node, with its state `before` and `after` and the messages that it has `sent`, and
-//! returns `Ok` or a `Breach`. In `undone(&MAJORITY, "counts-votes")`, the constant is the requirement of the paper
-//! that is not met, and the string names the sentence that describes what the node did. `comparing` adds the actual and
-//! the expected value, and `require(condition, breach)` fails unless the condition holds. A `Deviation` is a safe
-//! departure from the paper, which the step `permits` under its condition.
+//! A duty is written like a rule of the [specification](crate::conformance::spec). In
+//! `undone(&MAJORITY, "counts-votes")`, the constant is the requirement of the paper that is not met, and the string
+//! names the sentence that describes what the node did.
 
 use super::requirements::{
     ACKNOWLEDGE, CHECK, ELECTION, FOLLOW, GRANT, HEARTBEAT, MAJORITY, MATCH, NEW_LEADER, NEXT, REQUEST,

@@ -1,13 +1,6 @@
 //! Logs: the receivers of AppendEntries and InstallSnapshot, a leader's own log, and what it knows of the others.
 //!
-//! Each rule takes one `Step` of one node, with its state `before` and `after`, and returns `Ok` or a `Breach`. In
-//! `Breach::new(&MATCH, "match-falls")`, the constant is the requirement of the paper that is broken, and the string
-//! names the sentence that describes what the node did. `comparing` adds the actual and the expected value, and
-//! `require(condition, breach)` fails unless the condition holds.
-//!
-//! A rule is skipped unless the step `knows` the fields that it needs, since a trace may never record them. A *stale*
-//! message is one from an earlier term, and a `Deviation` is a safe departure from the paper, which the step `permits`
-//! under its condition.
+//! The [specification](crate::conformance::spec) explains how to read a rule about logs.
 
 use super::requirements::{
     APPEND, APPEND_ONLY, CHECK, CONFLICT, INSTALL, MATCH, NEW_LEADER, NEXT, PERSIST_LOG, REQUEST,

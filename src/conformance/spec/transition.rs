@@ -1,9 +1,6 @@
 //! The rules for a step whose input is unknown. They hold between any two consecutive states of a running node.
 //!
-//! Each rule takes one `Step` of one node, with its state `before` and `after`, and returns `Ok` or a `Breach`. In
-//! `Breach::new(&NEWER_TERM, "term")`, the constant is the requirement of the paper that is broken, and the string
-//! names the sentence that describes what the node did. `comparing` adds the actual and the expected value, and
-//! `require(condition, breach)` fails unless the condition holds.
+//! The [specification](crate::conformance::spec) explains how to read a rule about two states.
 
 use super::requirements::{CONFLICT, ELECTION, MAJORITY, NEWER_TERM, ONE_VOTE, OWN_TERM};
 use super::{Breach, Deviation, Step, Verdict, commit, replication, require};

@@ -22,6 +22,9 @@ mod two_phase_commit;
 pub use raft::format_entries;
 
 /// One thing that a node did, such as granting a vote.
+///
+/// Two nodes are compared by the actions of their steps, and the [`Weight`] of an action says whether a difference in
+/// it is worth reporting.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Action {
     pub text: UiText,

@@ -5,7 +5,8 @@
 //! a few others, often too few to commit. Then the next episode begins, as if it had been cut off. Between these steps,
 //! the [`network`] lets old messages arrive late or again, and nodes crash.
 //!
-//! All chances are in percent. They and the weights were tuned on the changed servers of `tests/cli/what_if/changes.rs`.
+//! All chances, here and in the submodules, are in percent. They and the weights were tuned on the changed servers of
+//! `tests/cli/what_if/changes.rs`.
 
 use super::plan::Features;
 use super::probe;

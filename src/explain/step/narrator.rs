@@ -2,6 +2,12 @@
 //!
 //! A rule's usual wording has to be true in every case, so it says little. A narrator replaces it with a more specific
 //! one where the facts allow that: first from the step alone, then from its scene, and finally from the whole phase.
+//!
+//! [`StepDescription::action_mut`] returns the [`Statement`] that the node has followed a rule, if it has. Its
+//! arguments, such as `term` or `ballot`, are the values that the node recorded with the rule. [`Statement::set`] adds
+//! an argument. [`Statement::set_outcome`], [`Statement::set_cause`] and [`Statement::set_consequence`] each replace
+//! one of its sentences with a more specific entry of the message catalog. Functions that take a [`StepContext`] also
+//! look at the other nodes and at the past.
 
 use super::{Statement, StepContext, StepDescription, Weight};
 use crate::model::{Datum, Field, Profile, Rule};

@@ -135,6 +135,9 @@ pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
 }
 
 /// The state from which questions are collected. Each `about_…` method returns the questions of one kind.
+///
+/// These are the questions that the lab can offer now. A [`Question`] has its wording and the [`Part`]s of its answer,
+/// most of which are computed only when it is asked.
 pub(crate) struct Survey<'a> {
     past: CausalHistory<'a>,
     facts: &'a Facts,

@@ -1,14 +1,8 @@
 //! The fields of a node in active replication.
 //!
-//! Traces, tables and explanations do not know the type of a node, so they read its state through these fields. Each
-//! entry below becomes a static [`Field`](crate::model::Field):
+//! [`fields!`] explains the keys that declare the state of an active replica.
 //!
-//! - `name`: The name in traces, and in the expressions of scripts and lessons.
-//! - `fact_type`: The type in expressions. Without one, expressions cannot read the field.
-//! - `why_name`: The name in a `why` question. Without one, the user cannot ask about the field.
-//! - `storage`: `DISK` means that the field survives a crash.
-//! - `read`: Reads the value from a node.
-//! - `diagram`: Where a lesson's diagram shows the field; see [`DiagramPosition`](crate::model::DiagramPosition).
+//! [`fields!`]: crate::protocol::macros
 
 use super::Active;
 use crate::model::Datum;

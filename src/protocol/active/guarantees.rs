@@ -1,9 +1,6 @@
 //! The guarantees of active replication: all nodes execute the same commands in the same order, with the same results.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
-//! contradicts.
+//! [`Guarantee`] explains what a check of the order receives and returns.
 
 use super::Active;
 use super::fields::{EXECUTED, STORE};

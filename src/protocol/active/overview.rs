@@ -1,10 +1,7 @@
 //! The overview of active replication: how far the newest commands have spread, and each node's order of
 //! execution.
 //!
-//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`TrackedRound`]
-//! shows how far one exchange of messages has come, as a position in a list of phases. The table has a row for each
-//! node, with columns for its state and a grid of [`Tile`]s. Strings such as `table.commands` are keys in the message
-//! catalog, and a *hue* is the number of a color.
+//! [`Overview`] explains the rounds and the table in which the lab shows the commands.
 
 use super::Active;
 use super::fields::STORE;

@@ -1,11 +1,8 @@
 //! The rules of active replication.
 //!
-//! A rule is one decision that a node can make. Each step records the rules that it has followed, and is explained
-//! with their texts, which are in the message catalog under `rule.active`. The *rule card* is the summary of the
-//! protocol that the user sees. Each of its rows stands for one or more rules.
+//! [`rules!`] explains the clauses of this table, whose texts are in the message catalog under `rule.active`.
 //!
-//! For example, `READ = "read", cite "active replication", row "read"` declares a static rule with its name in the
-//! catalog, its source, and its row on the card.
+//! [`rules!`]: macro@crate::protocol::macros::rules
 
 crate::protocol::rules! {
     // The user sees this text followed by the `cite` of a rule.

@@ -1,8 +1,8 @@
 //! Injected bugs of Multi-Paxos. Those that do not depend on slots are shared with single-decree Paxos.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how a mistake in a slot is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::fields::{Accepted, PROMISED, PROPOSER, SLOTS};
 use super::{Disk, Out, Proposer, SlotProposal, SlotValue};

@@ -3,10 +3,7 @@
 //! Each check looks at the slots that one step changed at one node, and returns a witness if that violates its
 //! guarantee. It compares them with the [`Record`] of everything that was ever accepted, decided and executed.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
-//! contradicts.
+//! [`Guarantee`] explains what a check of the slots receives and returns.
 
 use super::{MultiPaxos, SlotValue, Slots, fields::PROMISED};
 use crate::model::{

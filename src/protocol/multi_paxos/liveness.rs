@@ -1,9 +1,9 @@
 //! Liveness of Multi-Paxos: whether a client's command is chosen, and which votes a proposer is waiting for.
 //!
-//! A *possible outcome* is something, such as a certain value being chosen, for which a search finds out whether it can
-//! still happen. A *query* is a search that is suggested to the user. The *parties* are the groups of nodes that can
-//! still agree during an outage. If none of them is a majority, the user is told that the majority is lost. A
+//! [`LivenessSpec`] explains the terms; one example of a [`PossibleOutcome`] here is a command being chosen. A
 //! [`VoteCollection`] shows, for each node, whether it has answered a request or the messages are still in flight.
+//!
+//! [`PossibleOutcome`]: crate::model::PossibleOutcome
 
 use super::guarantees::{self, is_chosen, records_by_slot};
 use super::{MultiPaxos, Proposer, SlotValue, message};

@@ -4,19 +4,7 @@
 //! Each question has two functions. One lists the arguments for which a node is waiting for it now, and the other,
 //! named `why_not_*`, returns the obstacles for given arguments.
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
-//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
-//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
-//! - `DownOrPaused` applies if a node is down or paused.
-//! - `MessageFate` says what became of the newest matching message.
-//! - `FromSentMessage` passes the newest matching message to a function that finds more obstacles.
-//! - `TrialRun` runs a copy of the cluster to see what it takes to reach a goal.
-//! - `FirstOf` uses the first of its alternatives that yields a sentence.
+//! An answer lists each [`Obstacle`] that may hold up a slot or a leader.
 
 use super::fields::{APPLIED, DECIDED, PROPOSER};
 use super::guarantees::{chosen_slot, is_chosen, records_by_slot};

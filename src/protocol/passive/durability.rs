@@ -6,9 +6,7 @@
 //! With `ack=none` a crash breaks this, and with `ack=majority` too, since the next primary asks no one. With `ack=all`
 //! only lost disks do, but one dead backup blocks all clients.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds.
+//! [`Guarantee`] explains what the check of durability receives and returns.
 
 use super::Passive;
 use crate::model::{Entry, Guarantee, NodeChange, NodeFacts, NodeId, SafetyHistory, ViolationValues};

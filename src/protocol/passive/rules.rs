@@ -1,13 +1,8 @@
 //! The rules of passive replication.
 //!
-//! A rule is one decision that a node can make. Each step records the rules that it has followed, and is explained
-//! with their texts, which are in the message catalog under `rule.passive`. The *rule card* is the summary of the
-//! protocol that the user sees. Each of its rows stands for one or more rules.
+//! [`rules!`] explains the clauses of this table, whose texts are in the message catalog under `rule.passive`.
 //!
-//! For example, `READ = "read", cite "primary-backup", row "execute"` declares a static rule with its name in the
-//! catalog, its source, and its row on the card. The other clauses are:
-//!
-//! - `first in row`: The rule comes before the others of its row.
+//! [`rules!`]: macro@crate::protocol::macros::rules
 
 crate::protocol::rules! {
     // The user sees this text followed by the `cite` of a rule.

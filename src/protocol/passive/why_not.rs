@@ -1,13 +1,6 @@
 //! The question for `why-not` in passive replication: why has a primary not acknowledged a write to its client?
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `DownOrPaused` applies if a node is down or paused.
-//! - `AbandonedRequest` applies if a client's request will never be answered.
-//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
+//! An answer lists each [`Obstacle`] that may hold up the write.
 
 use super::Passive;
 use super::overview::acks;

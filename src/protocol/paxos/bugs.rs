@@ -4,9 +4,7 @@
 //! test checks that both behave the same when no bug is enabled. A new bug is a row in [`mod@rules`], a branch in the
 //! file of its role, and its messages.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how the bugs of all three roles are recorded for the explanation.
 
 use super::fields::{ACCEPTED, PROMISED, format_proposal};
 use super::{Disk, Message, Out, Paxos, rules};

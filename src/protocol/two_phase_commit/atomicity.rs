@@ -4,10 +4,7 @@
 //! committed counts as having aborted it. Nor may a participant abort or vote No on what the coordinator has committed,
 //! even if the coordinator has forgotten that. Only the participants named in a transaction are checked.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
-//! contradicts.
+//! [`Guarantee`] explains what the check of atomicity receives and returns.
 
 use super::{TransactionState, TwoPhaseCommit, coordinator, fields::TRANSACTIONS};
 use crate::model::{

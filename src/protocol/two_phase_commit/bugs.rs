@@ -1,9 +1,8 @@
 //! Injected bugs of two-phase commit. Each replaces the correct handler for the inputs that it affects.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. `out.breaks(bug)`
-//! tests for a bug and, if it is enabled, adds it to the last reason. The other calls on a reason only add the values
-//! and fields that the explanation mentions.
+//! See [`Effects::because`] for how a bug in a transaction is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::coordinator::OpenTransaction;
 use super::fields::{LOCK, TRANSACTIONS};

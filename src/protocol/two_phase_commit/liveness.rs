@@ -1,8 +1,7 @@
 //! Liveness of two-phase commit: whether a transaction is open or in doubt, and how the participants voted.
 //!
-//! A *possible outcome* is something, such as a commit, for which a search finds out whether it can still happen. A
-//! *query* is a search that is suggested to the user. A [`VoteCollection`] shows, for each node, whether it has
-//! answered a request or the messages are still in flight.
+//! [`LivenessSpec`] explains the terms; one example of a [`PossibleOutcome`] here is a commit. A [`VoteCollection`]
+//! shows, for each node, whether it has answered a request or the messages are still in flight.
 
 use super::message::{PREPARE, YES};
 use super::outcome::OUTCOME;

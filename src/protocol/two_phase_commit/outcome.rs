@@ -3,20 +3,7 @@
 //! The coordinator stores no aborts. So a transaction without a commit record may have been aborted, or its coordinator
 //! may have crashed first. Only the history tells these apart.
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
-//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
-//! - `ExplainedAction` says why a node acted as it did in an [`EarlierEvent`].
-//! - `Disconnected` applies if two nodes cannot reach each other.
-//! - `LostDisk` applies if a node's disk was wiped or restored.
-//! - `Undelivered` applies if the newest matching message has not arrived.
-//! - `OtherQuestion` includes the answer to another question.
-//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
-//! - `FirstOf` uses the first of its alternatives that yields a sentence.
+//! An answer lists each [`Obstacle`] that may keep the node from knowing the outcome.
 
 use super::fields::TRANSACTIONS;
 use super::message::{ABORT, COMMIT, NO, PREPARE};

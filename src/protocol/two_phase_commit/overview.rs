@@ -1,9 +1,6 @@
 //! The overview of two-phase commit: a round and a column for each transaction.
 //!
-//! An [`Overview`] is plain data that the lab draws. It has a summary line, some rounds and a table. A [`TrackedRound`]
-//! shows how far one exchange of messages has come, as a position in a list of phases. The table has a row for each
-//! node, with columns for its state and a grid of [`Tile`]s. Strings such as `map.balance` are keys in the
-//! message catalog, and a *hue* is the number of a color.
+//! [`Overview`] explains the rounds and the table in which the lab shows the transactions.
 
 use super::fields::{BALANCE, LOCK};
 use super::message::{ABORT, COMMIT, PREPARE, YES};

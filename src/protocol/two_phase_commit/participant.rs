@@ -1,6 +1,8 @@
 //! A participant: it holds an account, votes on each transaction, and follows the coordinator's decision.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
+//! The calls of [`Effects::because`] only serve to explain a participant's step.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::fields::{BALANCE, LOCK};
 use super::{

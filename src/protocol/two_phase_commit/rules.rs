@@ -1,21 +1,8 @@
 //! The rules of two-phase commit, and the bugs that can be injected into them.
 //!
-//! A rule is one decision that a node can make. Each step records the rules that it has followed, and is explained
-//! with their texts, which are in the message catalog under `rule.two-phase-commit`. The *rule card* is the summary
-//! of the protocol that the user sees. Each of its rows stands for one or more rules.
+//! [`rules!`] explains the clauses of this table, whose texts are in the message catalog under `rule.two-phase-commit`.
 //!
-//! For example, `DO = "do", cite "Gray 1978", row "commit"` declares a static rule with its name in the catalog, its
-//! source, and its row on the card. The other clauses are:
-//!
-//! - `first in row`: The rule comes before the others of its row.
-//! - `broken by { … }`: Declares the bugs that a user can inject to make nodes violate the rule.
-//! - `also broken by BUG`: A bug that is declared under another rule violates this one too.
-//!
-//! The clauses of a bug are:
-//!
-//! - `=> breaks "GUARANTEE" in N events`: The shortest run in which the bug violates this guarantee has N events.
-//! - `within ["BOUND": "VALUE"]`: The bounds of the search that found this run and no shorter one.
-//! - `breaks no guarantee`: The bug has no such run.
+//! [`rules!`]: macro@crate::protocol::macros::rules
 
 crate::protocol::rules! {
     // Each rule names its source in full.

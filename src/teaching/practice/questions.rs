@@ -148,6 +148,20 @@ fn is_last_request_answered(sim: &dyn Simulation) -> bool {
 }
 
 /// A question about one kind of event, with all its answers and traps.
+///
+/// The learner plays one node, whose knowledge is a [`NodeView`]. A question is asked [`about`](Self::about) one kind
+/// of event, [`when`](Self::when) its condition holds. In a table, the quoted names select its texts in the catalog,
+/// and a comment quotes the text of each answer.
+///
+/// An answer is right if the condition given to [`PossibleAnswer::right_if`] holds, and the protocol then follows one
+/// of the rules in [`PossibleAnswer::by_rules`]. If the learner gives it wrongly, the node acts out the effect in
+/// [`PossibleAnswer::if_wrong`], such as a step with injected bugs. [`PossibleAnswer::if_wrong_when`] replaces that
+/// effect in some states, and [`PossibleAnswer::recognized_by`] tells from the protocol's step whether it gave this
+/// answer.
+///
+/// A [`Trap`] is a situation that invites a common mistake. [`Trap::new`] takes the rule that it practices, its name,
+/// and the condition under which it is set. An [`ExtraFact`] is a sentence that adds what the node's state does not
+/// show, and the [`Objective`] is the progress that a wrong answer may delay.
 #[derive(Debug)]
 pub(crate) struct PracticeQuestion {
     /// Its name in the catalog. The text of an answer has the name `<question>-<answer>`.

@@ -1,7 +1,7 @@
 //! The home screen on a touch screen. One tap opens an item, so every item shows its description.
 //!
-//! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Two sections are
-//! lists with details below the selected item: the statements of a tutorial, and the questions for an exam.
+//! The home screen is described to the host as a [`Panel`]. Two sections are lists with details below the selected
+//! item: the statements of a tutorial, and the questions for an exam.
 
 use super::{
     ARTICLE, CHOICE, CLOSING, HomeItem, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review,

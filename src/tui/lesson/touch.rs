@@ -1,8 +1,8 @@
 //! A page of a lesson on a touch screen.
 //!
-//! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Only the diagram
-//! is drawn in cells. Each button does what a key does in the terminal, and is found by that key's label. On a page
-//! that is the learner's *turn*, further rows of buttons select a node and act on it.
+//! The page is described to the host as a [`Panel`]. Only the diagram is drawn in cells. Each button does what a key
+//! does in the terminal, and is found by that key's label. On a page that is the learner's *turn*, further rows of
+//! buttons select a node and act on it.
 
 use super::{CachedLayout, LessonScreen, view};
 use crate::model::Event;

@@ -1,8 +1,7 @@
 //! Practice on a touch screen. The table and the animation are the picture, and the question is text with buttons.
 //!
-//! The host, a web page, lays out the text and the buttons itself from the description in a [`Panel`]. Each button does
-//! what a key does in the terminal, and is found by that key's label. A *case* is one question about what a node should
-//! do.
+//! Each question is described to the host as a [`Panel`]. Each button does what a key does in the terminal, and is
+//! found by that key's label. A *case* is one question about what a node should do.
 
 use super::{Practice, view};
 use crate::teaching::lesson::sheet::TextRole;

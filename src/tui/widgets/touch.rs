@@ -17,6 +17,8 @@ use serde::{Serialize, Serializer};
 pub mod text;
 
 /// Everything that a touch screen shows. The sketch above says where each part goes.
+///
+/// The host, a web page, lays out the text and the buttons itself from this description.
 #[derive(Debug, Default, Serialize)]
 pub struct Panel {
     pub screen: ScreenKind,

@@ -1,8 +1,6 @@
 //! The levels for a Paxos server: the acceptor, then the proposer.
 //!
-//! A level tests the server on the steps of synod's own nodes that it `includes`. For example, the level `promise` has
-//! the steps that are `about` a `prepare` message. `about` is the kind of a message, the name of a timer, or `request`.
-//! A level's name selects its title in the catalog.
+//! One [`Level`] serves as an example: `promise` has the steps that are `about` a `prepare` message.
 
 use super::{Level, TestSuite};
 use crate::model::{Event, NodeId, NodeSet, Reason};

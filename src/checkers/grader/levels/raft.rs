@@ -1,9 +1,7 @@
 //! The eleven levels for a Raft server, from votes to late messages.
 //!
-//! A level tests the server on the steps of synod's own nodes that it `includes`. For example, the level `conflict` has
-//! the steps that are `about` an `append` message and in which the node `follows` one of the [`CONFLICT_RULES`].
-//! `about` is the kind of a message, the name of a timer, or `request`. A level's name selects its title in the
-//! catalog.
+//! One [`Level`] serves as an example: `conflict` has the steps that are `about` an `append` message and in which the
+//! node `follows` one of the [`CONFLICT_RULES`].
 
 use super::{Level, TestSuite};
 use crate::conformance::spec::Breach;

@@ -1,8 +1,6 @@
 //! The levels for a two-phase commit server: the participant, then the coordinator.
 //!
-//! A level tests the server on the steps of synod's own nodes that it `includes`. For example, the level `decide` has
-//! the steps that are `about` a `yes` or a `no` message. `about` is the kind of a message, the name of a timer, or
-//! `request`. A level's name selects its title in the catalog.
+//! One [`Level`] serves as an example: `decide` has the steps that are `about` a `yes` or a `no` message.
 
 use super::{Level, TestSuite};
 use crate::model::NodeId;

@@ -1,7 +1,8 @@
 //! Describes a step of a Paxos node as actions, by comparing its state before and after.
 //!
-//! An *action* is a phrase such as "accepts X in ballot 2.n1". Two nodes are compared by the actions of their steps,
-//! and the weight of an action says whether a difference in it is worth reporting.
+//! An [`Action`] is a phrase such as "accepts X in ballot 2.n1".
+//!
+//! [`Action`]: crate::experiments::what_if::actions::Action
 
 use super::{Actions, receivers, sends};
 use crate::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, UiText};

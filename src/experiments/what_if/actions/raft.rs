@@ -1,7 +1,8 @@
 //! Describes a step of a Raft node as actions, by comparing its state before and after.
 //!
-//! An *action* is a phrase such as "becomes leader of term 2". Two nodes are compared by the actions of their steps,
-//! and the weight of an action says whether a difference in it is worth reporting.
+//! An [`Action`] is a phrase such as "becomes leader of term 2".
+//!
+//! [`Action`]: crate::experiments::what_if::actions::Action
 
 use super::{Actions, sends};
 use crate::model::{AnyEnvelope, Datum, Entry, Log, UiText};

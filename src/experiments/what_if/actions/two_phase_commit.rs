@@ -1,7 +1,8 @@
 //! Describes a step of a coordinator or participant as actions, by comparing its state before and after.
 //!
-//! An *action* is a phrase such as "votes yes". Two nodes are compared by the actions of their steps, and the weight
-//! of an action says whether a difference in it is worth reporting.
+//! An [`Action`] is a phrase such as "votes yes".
+//!
+//! [`Action`]: crate::experiments::what_if::actions::Action
 
 use super::{Actions, Weight, receivers, sends};
 use crate::model::{AnyEnvelope, UiText};

@@ -5,8 +5,8 @@
 //! lack something that is committed. Or they are *misled*: they have led before, and have since lost entries that a
 //! follower acknowledged to them, so an old acknowledgment can deceive them.
 //!
-//! A message is referred to by its index among all messages of the run. Throughout, `since` is the index of the
-//! oldest message that belongs to the current campaign or leadership. All chances are in percent.
+//! A message is referred to by its index among all messages of the run. Throughout, `since` is the index of the oldest
+//! message that belongs to the current campaign or leadership.
 
 use super::{Episode, RUN_START};
 use crate::experiments::what_if::shape::knowledge;

@@ -1,9 +1,9 @@
 //! How an *episode*, a short stretch of a random run, delivers messages: usually as a request and its reply, but also
 //! late, twice or never.
 //!
-//! A message is referred to by its index among all messages that the run has sent, and its *cause* is the index of
-//! the event that sent it. It is *fresh* until it arrives or is lost, but it can be delivered even after that. Such a
-//! delivery out of turn is a *stray* message. All chances are in percent.
+//! A message is referred to by its index among all messages that the run has sent, and its *cause* is the index of the
+//! event that sent it. It is *fresh* until it arrives or is lost, but it can be delivered even after that. Such a
+//! delivery out of turn is a *stray* message.
 
 use super::{Episode, RECENT_MESSAGES, RUN_START};
 use crate::model::{Event, NodeId};

@@ -1,10 +1,7 @@
 //! The steps of Paxos and Multi-Paxos: which rules matter most, which promises decided a proposal, and when a value is
 //! chosen.
 //!
-//! `description.action_mut(rule)` is the [statement](crate::explain::step::Statement) that the node has followed this
-//! rule, if it has. Its arguments, such as `ballot`, are the values that the node recorded with the rule. `set` adds an
-//! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
-//! entry of the message catalog. Functions that take a [`StepContext`] also look at the other nodes and at the past.
+//! See [narrators](crate::explain::step::narrator) for how a statement about a ballot is reworded.
 
 use super::Narrator;
 use crate::explain::step::statement::Detail;

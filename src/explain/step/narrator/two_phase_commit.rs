@@ -1,10 +1,6 @@
 //! The steps of two-phase commit: which rules matter most, and what survives a crash.
 //!
-//! `description.action_mut(rule)` is the [statement](crate::explain::step::Statement) that the node has followed this
-//! rule, if it has. Its arguments, such as `transaction`, are the values that the node recorded with the rule. `set`
-//! adds an argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more
-//! specific entry of the message catalog. Functions that take a [`StepContext`] also look at the other nodes and at the
-//! past.
+//! See [narrators](crate::explain::step::narrator) for how a statement about a transaction is reworded.
 
 use super::Narrator;
 use crate::explain::step::{StepContext, StepDescription, Weight};

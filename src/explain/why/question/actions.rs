@@ -1,9 +1,8 @@
 //! Questions about what nodes did: in the steps on the screen, recently, and to reach their current state.
 //!
-//! Each `about_…` method of [`Survey`] returns the questions of one kind that the lab can offer now. A [`Question`]
-//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked. A
-//! [`ExplainedAction`] is a rule that a node followed in a step, with a question and its answer, such as a refused
-//! vote. It is a *surprise* if a learner is unlikely to have expected it.
+//! A [`Survey`] collects the questions about actions with the methods in this file. An [`ExplainedAction`] is a rule
+//! that a node followed in a step, with a question and its answer, such as a refused vote. It is a *surprise* if a
+//! learner is unlikely to have expected it.
 
 use super::{Part, Question, Survey};
 use crate::explain::why::action::ExplainedAction;

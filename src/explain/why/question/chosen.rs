@@ -1,7 +1,6 @@
 //! Questions about the values of Paxos: which is chosen, which a proposer picked, and what becomes of the others.
 //!
-//! Each `about_…` method of [`Survey`] returns the questions of one kind that the lab can offer now. A [`Question`]
-//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked.
+//! A [`Survey`] collects the questions about values with the methods in this file.
 
 use super::{Part, Question, Survey};
 use crate::explain::why::subject::chosen_values_reader;

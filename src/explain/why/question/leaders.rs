@@ -1,8 +1,7 @@
 //! Questions about leaders: why there is none, who can become one, and why a replaced one carries on.
 //!
-//! Each `about_…` method of [`Survey`] returns the questions of one kind that the lab can offer now. A [`Question`]
-//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked. An *epoch* is a
-//! term, a round or a view.
+//! A [`Survey`] collects the questions about leaders with the methods in this file. An *epoch* is a term, a round or a
+//! view.
 
 use super::{Part, Question, Survey};
 use crate::catalog;

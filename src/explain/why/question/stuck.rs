@@ -1,8 +1,7 @@
 //! Questions about what has not happened: clients without an answer, participants in doubt, and nodes that lag behind.
 //!
-//! Each `about_…` method of [`Survey`] returns the questions of one kind that the lab can offer now. A [`Question`]
-//! has its wording and the [`Part`]s of its answer, most of which are computed only when it is asked. An *open*
-//! question is one of the protocol's `why-not` questions for which a node is waiting now.
+//! A [`Survey`] collects the questions about missing progress with the methods in this file. An *open* question is one
+//! of the protocol's `why-not` questions for which a node is waiting now.
 
 use super::{Part, Question, Survey};
 use crate::explain::why::client::{awaited_event, is_newest_rejected};

@@ -3,9 +3,9 @@
 //! Each of the two handlers tests the bugs in turn. The first that applies to the message answers it, and if none
 //! does, the correct handler answers.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how an acceptor's bug is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::config::RunFormat;
 use crate::model::{Ballot, InjectedBug, NodeId, Rule};

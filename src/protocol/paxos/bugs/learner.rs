@@ -1,8 +1,8 @@
 //! Learner bugs: announcing a value that has not been chosen.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how a learner's bug is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Ballot, Command, Datum, NodeId, NodeSet};
 use crate::protocol::World;

@@ -2,10 +2,7 @@
 //!
 //! The handlers take the same steps as the correct ones. The two functions at the end are shared with Multi-Paxos.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. `out.breaks(bug)`
-//! tests for a bug and, if it is enabled, adds it to the last reason. The other calls on a reason only add the values
-//! and fields that the explanation mentions.
+//! See [`Effects::because`] for how a proposer's bug is recorded for the explanation.
 
 use crate::model::{Ballot, Command, Datum, Field, InjectedBug, NodeId};
 use crate::protocol::paxos::explain::reasons::explain_ballot;

@@ -2,10 +2,7 @@
 //!
 //! Each check looks at what one step changed at one node, and returns a witness if that violates its guarantee.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
-//! contradicts.
+//! [`Guarantee`] explains what such a check receives and returns.
 
 use super::fields::PROMISED;
 use super::why_not::settled;

@@ -4,9 +4,9 @@
 //! of the follower's log, the entries after the request's last one. A correct follower deletes its tail if an entry
 //! conflicts, and keeps it otherwise.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how a wrong change of the log is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::config::RunFormat;
 use crate::model::{Datum, Entries, InjectedBug, Rule};

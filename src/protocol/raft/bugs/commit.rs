@@ -3,10 +3,9 @@
 //! The two `buggy_*` handlers choose the rule by which a follower or a leader commits. The bugs that only change how a
 //! leader counts its majority are in [`miscount`](super::miscount).
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. `out.breaks(bug)`
-//! tests for a bug and, if it is enabled, adds it to the last reason. The other calls on a reason only add the values
-//! and fields that the explanation mentions.
+//! See [`Effects::because`] for how a wrong commit is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Datum, InjectedBug, Log, NodeId};
 use crate::protocol::World;

@@ -2,10 +2,9 @@
 //!
 //! The bugs on the side of the voter are in [`voting`](super::voting).
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. `out.breaks(bug)`
-//! tests for a bug and, if it is enabled, adds it to the last reason. The other calls on a reason only add the values
-//! and fields that the explanation mentions.
+//! See [`Effects::because`] for how a candidate's bug is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::config::RunFormat;
 use crate::model::{NodeId, NodeSet};

@@ -3,9 +3,9 @@
 //! After an AppendEntries, a follower sends its leader an extra message with the length of its log. The leader commits
 //! by these lengths (see [`miscount`](super::miscount)), although a log that is long enough may hold other entries.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how these two bugs are recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{InjectedBug, NodeId};
 use crate::protocol::World;

@@ -1,8 +1,8 @@
 //! Injected bugs in the last steps of a membership change (§6).
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how a bug in a change is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE};
 use crate::protocol::raft::{Out, Raft, rules};

@@ -9,10 +9,9 @@
 //! | `length-confirm-1`, `length-confirm-3` | Reported log lengths are used instead of matchIndex. |
 //! | `commit-old-term` | The entry may be from an earlier term. |
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. `out.breaks(bug)`
-//! tests for a bug and, if it is enabled, adds it to the last reason. The other calls on a reason only add the values
-//! and fields that the explanation mentions.
+//! See [`Effects::because`] for how a wrong count is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::log_lengths::LengthReports;
 use crate::model::NodeSet;

@@ -3,9 +3,9 @@
 //! A node persists everything as usual. These bugs then remove from its disk what a faulty server would have kept only
 //! in memory.
 //!
-//! `world.breaks(bug)` says whether the user has enabled a bug. `out.because(rule)` records a *reason* for the step,
-//! from which its explanation is made, and `broken(bug)` adds that the bug has violated this rule. The other calls on
-//! a reason only add the values and fields that the explanation mentions.
+//! See [`Effects::because`] for how a loss of state is recorded for the explanation.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::protocol::raft::fields::{LOG, TERM, VOTE};
 use crate::protocol::raft::{Disk, Out, rules};

@@ -1,8 +1,8 @@
 //! The guarantees of Raft: the safety properties of Figure 3, and four more invariants.
 //!
 //! Each check looks at what one step changed at one node. It returns a witness, the values that show the violation, or
-//! `None` if its guarantee holds. The function given to `against` finds the earlier events that a violation
-//! contradicts. The two guarantees about what every leader must have are in [`leaders`].
+//! `None` if its guarantee holds. [`Guarantee`] explains the parts of a check. The two guarantees about what every leader
+//! must have are in [`leaders`].
 
 use super::fields::{COMMIT, LOG, TERM};
 use super::safety_history::raft_record;

@@ -4,7 +4,9 @@
 //! [`QUORUM_TIMER`] timer restarts only when a majority, including itself, has answered a message sent since the last
 //! restart. A delayed reply does not prove that its sender still hears from the leader.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
+//! The calls of [`Effects::because`] only serve to explain why a leader steps down.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::raft::fields::{ANSWERED, ROLE};

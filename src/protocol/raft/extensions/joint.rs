@@ -13,8 +13,9 @@
 //! leader disregards every RequestVote; that is `lease=on`. `joint=on` alone disregards only the term of a candidate
 //! that is outside the server's configuration and would not get its vote anyway.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
-//! `breaks(bug)` says whether the user has injected a bug.
+//! The calls of [`Effects::because`] only serve to explain each phase of a change.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::configuration::{PREFIX, SEPARATOR, new_configuration, uses_joint_consensus};
 use super::membership::{ChangeRequest, Members};

@@ -4,7 +4,9 @@
 //! for the minimum election timeout after a successful round was *sent*, no other node can be elected, and the leader
 //! can answer reads alone. This holds only if all clocks run at the same speed.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
+//! The calls of [`Effects::because`] only serve to explain what a lease has allowed or prevented.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{NodeId, TimeRange};
 use crate::protocol::World;

@@ -29,7 +29,9 @@
 //! survive the loss of any one. A witness answers no reads and is never a candidate: if only it has the newest entry,
 //! there is no leader until another server with that entry is back.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
+//! The calls of [`Effects::because`] only serve to explain a member's step.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
 use super::configuration::{Configuration, LEARNER, PREFIX, SEPARATOR, parse_configuration};

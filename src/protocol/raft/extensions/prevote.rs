@@ -7,7 +7,9 @@
 //! Requests are numbered, since an answer is about the time when it was sent. The term would not be enough: a server
 //! may ask twice about the same one, and have heard from its leader in between.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
+//! The calls of [`Effects::because`] only serve to explain a pre-vote.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::NodeId;
 use crate::model::config::RunFormat;

@@ -5,8 +5,9 @@
 //! request, which proves that no newer leader existed at that time. For this, AppendEntries and its reply carry a round
 //! number. `lease` skips that round while the leader holds a [lease](super::lease).
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
-//! `breaks(bug)` says whether the user has injected a bug.
+//! The calls of [`Effects::because`] only serve to explain a read.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
 use crate::model::config::RunFormat;

@@ -1,16 +1,7 @@
 //! Paxos: questions to acceptors, proposers and learners. The conditions in these tables are defined in
 //! [`conditions`], and [`table`] shows the state that a question is about.
 //!
-//! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
-//! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
-//!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
-//!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
-//!   `if_wrong_when` replaces that effect in some states.
-//! - A *trap* is a situation that invites a common mistake. `Trap::new("promises", "promised-another",
-//!   has_only_promised_before)` gives the rule that it practices, its name, and the condition under which it is set.
-//! - An *extra fact* is a sentence that adds what the node's state does not show. The first that applies is used.
-//! - The *objective* is the progress that a wrong answer may delay.
+//! [`PracticeQuestion`] explains how to read these tables about ballots.
 
 use super::AnswerEffect::{self, Nothing, WithBugs};
 use super::{

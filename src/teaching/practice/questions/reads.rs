@@ -1,15 +1,6 @@
 //! Raft: questions about reads and membership changes. The tables come first, and then the conditions that they use.
 //!
-//! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
-//! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
-//!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
-//!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
-//!   `if_wrong_when` replaces that effect in some states.
-//! - A *trap* is a situation that invites a common mistake. `Trap::new("reads", "still-leads",
-//!   is_established_leader)` gives the rule that it practices, its name, and the condition under which it is set.
-//! - An *extra fact* is a sentence that adds what the node's state does not show. The first that applies is used.
-//! - The *objective* is the progress that a wrong answer may delay.
+//! [`PracticeQuestion`] explains how to read these tables about reads and members.
 
 use super::AnswerEffect::{Nothing, WithBugs};
 use super::raft::{self, HARM, MEMBERS_PREFIX};

@@ -1,9 +1,6 @@
 //! The wordings of Raft's log replication: which entries were appended, replaced and committed, and who has them.
 //!
-//! `description.action_mut(rule)` is the [statement](crate::explain::step::Statement) that the node has followed this
-//! rule, if it has. Its arguments, such as `index`, are the values that the node recorded with the rule. `set` adds an
-//! argument, and `set_outcome`, `set_cause` and `set_consequence` replace one of its sentences with a more specific
-//! entry of the message catalog. Functions that take a [`StepContext`] also look at the other nodes and at the past.
+//! See [narrators](crate::explain::step::narrator) for how a statement about an entry is reworded.
 
 use crate::explain::step::statement::Detail;
 use crate::explain::step::{Statement, StepContext, StepDescription, Weight, nodes_where};

@@ -3,13 +3,7 @@
 //! The answer first counts the acceptors that have agreed. It then goes through the others: either they have promised a
 //! higher ballot, or a message between them and the proposer has not arrived.
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `DownOrPaused` applies if a node is down or paused.
-//! - `LostDisk` applies if a node's disk was wiped or restored.
+//! An answer lists each [`Obstacle`] that may keep an acceptor from agreeing.
 
 use crate::model::overview::AwaitedNodes;
 use crate::model::{Ballot, Command, Datum, Facts, NodeFacts, NodeSet, Obstacle, UiText};

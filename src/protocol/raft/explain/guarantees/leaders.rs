@@ -3,9 +3,9 @@
 //! A step can violate them in two ways. A server may become leader without such an entry, or delete it while it leads.
 //! Or a server may commit an entry that the leader of a higher term lacks. Only these steps are checked.
 //!
-//! A [`NodeChange`] is one node before and after a step. The [`SafetyHistory`] remembers what nodes have since
-//! overwritten or lost. A [`ViolationValues`] holds the named values that the text of a violation quotes, so a check
-//! returns `None` if its guarantee holds.
+//! [`Guarantee`] explains what each of the two checks receives and returns.
+//!
+//! [`Guarantee`]: crate::model::Guarantee
 
 use crate::model::{Entry, NodeChange, NodeFacts, NodeSet, SafetyHistory, ViolationValues};
 use crate::protocol::raft::explain::safety_history::{RaftRecord, raft_record};

@@ -3,25 +3,7 @@
 //! The functions named `why_not_*` answer the questions. The answer about a commit depends on the role: a leader needs
 //! acknowledgments from a majority, and a follower needs the leader's commit index.
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `TextIfAssumptionsHold` gives a sentence that holds only if no node has broken a rule or lost its disk.
-//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
-//! - `TextIfEvent` gives a sentence about an [`EarlierEvent`], but only if there was one.
-//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
-//! - `EventOnly` adds an [`EarlierEvent`] as evidence, without a sentence.
-//! - `DownOrPaused` applies if a node is down or paused.
-//! - `Disconnected` applies if two nodes cannot reach each other.
-//! - `LostDisk` applies if a node's disk was wiped or restored.
-//! - `MatchingRequestsFate` says what became of the matching requests, if any were sent.
-//! - `MessageFateAndResponse` says what holds up the newest matching request, or how it was answered.
-//! - `FromSentMessage` passes the newest matching message to a function that finds more obstacles.
-//! - `OtherQuestion` includes the answer to another question.
-//! - `LosableTrialRun` runs a copy of the cluster to see whether a goal is reached or lost first.
-//! - `FirstOf` uses the first of its alternatives that yields a sentence.
+//! An answer lists each [`Obstacle`] that may hold up the entry.
 
 use super::{COMMITTED, LENGTH_BUGS, in_term, leader_in_term, running, server, servers, with_count};
 use crate::model::why_not::why_not_granted;

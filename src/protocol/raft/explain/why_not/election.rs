@@ -3,19 +3,7 @@
 //! The functions named `why_not_*` answer the questions. What the voters would do is never predicted here: it comes from
 //! a trial election on a copy of the cluster.
 //!
-//! An answer is a list of possible [`Obstacle`]s. The module `why` checks each against the history of the run, and
-//! words those that apply:
-//!
-//! - `Text` gives a sentence.
-//! - `AwaitedVoters` says where each node stands that a round is waiting for.
-//! - `TextAtEvent` gives a sentence with the step of an [`EarlierEvent`] as its evidence.
-//! - `TextNamingStep` gives a sentence that mentions the step of an [`EarlierEvent`].
-//! - `EventOnly` adds an [`EarlierEvent`] as evidence, without a sentence.
-//! - `DownOrPaused` applies if a node is down or paused.
-//! - `Disconnected` applies if two nodes cannot reach each other.
-//! - `NewestRequestFate` says what became of a node's newest request.
-//! - `TrialElection` passes the result of a trial election to a function that finds more obstacles.
-//! - `FirstOf` uses the first of its alternatives that yields a sentence.
+//! An answer lists each [`Obstacle`] that may hold up a vote or an election.
 //!
 //! A [`TrialElection`] holds up to three results: the `first` election, the `last` one, which is a second try if the
 //! first was lost, and [`TrialElection::after_other_timeouts`], which is held after the timers of the other servers have

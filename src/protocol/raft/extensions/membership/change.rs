@@ -3,8 +3,9 @@
 //! A request first goes into a queue. At the end of each step, the leader begins the oldest one if no earlier change is
 //! still uncommitted. It appends the new configuration, which takes effect at once, and replicates it like any entry.
 //!
-//! `out.because(rule)` and the calls on its result only record why the node acts, for the explanation of the step.
-//! `breaks(bug)` says whether the user has injected a bug.
+//! The calls of [`Effects::because`] only serve to explain why a change begins or waits.
+//!
+//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::{ChangeRequest, Members, is_change};
 use crate::model::config::RunFormat;

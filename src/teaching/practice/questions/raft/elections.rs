@@ -1,16 +1,6 @@
 //! The Raft questions about elections. Each table is followed by the conditions that it introduces.
 //!
-//! The learner plays one node, whose knowledge is the `view`. A question is asked `about` one kind of event, `when`
-//! its condition holds. The quoted names select its texts in the catalog, and a comment quotes the text of each answer.
-//!
-//! - An answer is `right_if` its condition holds, and the protocol then acts `by_rules` that are listed. If the
-//!   learner gives it wrongly, the node acts out the effect in `if_wrong`, such as a step with injected bugs.
-//!   `if_wrong_when` replaces that effect in some states. `recognized_by` tells from the protocol's step whether it
-//!   gave this answer.
-//! - A *trap* is a situation that invites a common mistake. `Trap::new("terms", "old-candidate", is_stale_term)`
-//!   gives the rule that it practices, its name, and the condition under which it is set.
-//! - An *extra fact* is a sentence that adds what the node's state does not show. The first that applies is used.
-//! - The *objective* is the progress that a wrong answer may delay.
+//! [`PracticeQuestion`] explains how to read these tables about votes and terms.
 
 use super::conditions::{
     candidate_last_index, candidate_last_term, is_newer_term, is_same_term, is_stale_term, own_last_index,
