@@ -1,6 +1,9 @@
 # Formatting, lints and the API documentation.
 install_tools python node actionlint
 export CARGO_TARGET_DIR=target/lint
+# Lets rustdoc check the links in hidden modules, which is an unstable option. It is set for the whole stage, because a change of this
+# variable rebuilds some dependencies. The other stages still reject unstable features.
+export RUSTC_BOOTSTRAP=synod
 
 github_runs_every_stage() {
     diff <(ls .ci/stages | sed '/^soak-/d; s/\.sh$//' | sort) \
@@ -33,4 +36,5 @@ check check_javascript assets/templates/trace/trace.js
 check when_idle cargo clippy --locked --keep-going --all-targets -- -D warnings
 check when_idle cargo check --locked --no-default-features        # a simulator
 check when_idle cargo clippy --locked -p synod-web -- -D warnings # what a browser takes
-check when_idle env RUSTDOCFLAGS="-D warnings" cargo doc --locked --no-deps --document-private-items
+check when_idle env RUSTDOCFLAGS="-D warnings -Z unstable-options --document-hidden-items" \
+    cargo doc --locked --no-deps --document-private-items
