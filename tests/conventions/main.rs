@@ -5,6 +5,7 @@
 mod architecture;
 mod catalog_keys;
 mod chinese_terms;
+mod comments;
 mod computed_keys;
 mod environment;
 #[path = "../common/folders.rs"]
