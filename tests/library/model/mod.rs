@@ -3,4 +3,5 @@
 pub mod data_structures;
 pub mod linearizability;
 pub mod lookalikes;
+pub mod stored_names;
 pub mod values;
