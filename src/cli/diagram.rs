@@ -69,10 +69,8 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
 
 /// The format that `--format` names, or else the one that the extension of the output file implies.
 fn choose_format(arguments: &DiagramArguments) -> Format {
-    match Format::ALL.iter().find(|(name, _)| Some(*name) == arguments.format.as_deref()) {
-        Some((_, format)) => *format,
-        None => arguments.output.as_deref().map(Format::of_file).unwrap_or_default(),
-    }
+    let named = arguments.format.as_deref().and_then(|name| name.parse().ok());
+    named.unwrap_or_else(|| arguments.output.as_deref().map_or_default(Format::of_file))
 }
 
 /// Parses `10..19`, `10..`, `..19` or `19`. Both ends are included.

@@ -8,6 +8,7 @@ use crate::session::Session;
 use crate::sim::history::History;
 use std::ops::RangeInclusive;
 use std::path::Path;
+use strum::{EnumString, VariantNames};
 
 pub(crate) mod canvas;
 #[cfg(feature = "screen")]
@@ -16,7 +17,8 @@ pub(crate) mod phases;
 pub(crate) mod spelling;
 
 /// The file format of an exported diagram.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, EnumString, VariantNames)]
+#[strum(serialize_all = "lowercase")]
 pub(crate) enum Format {
     #[default]
     Text,
@@ -25,11 +27,6 @@ pub(crate) enum Format {
 }
 
 impl Format {
-    /// Each format with its name on the command line.
-    #[cfg(feature = "terminal")]
-    pub const ALL: [(&str, Format); 3] =
-        [("text", Format::Text), ("svg", Format::Svg), ("mermaid", Format::Mermaid)];
-
     /// The format that a file's extension stands for.
     pub fn of_file(path: &Path) -> Format {
         match path.extension().unwrap_or_default().to_string_lossy().to_lowercase().as_str() {

@@ -1,9 +1,11 @@
 //! The ways in which a node can answer a client's read.
 
 use super::Datum;
+use strum::IntoStaticStr;
 
 /// How a node answers a read. Each protocol offers some of these.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum ReadMode {
     /// The leader first confirms with a majority that it still leads (ReadIndex).
     Index,
@@ -20,13 +22,7 @@ pub enum ReadMode {
 impl ReadMode {
     /// The name in scripts and traces.
     pub fn name(self) -> &'static str {
-        match self {
-            ReadMode::Index => "index",
-            ReadMode::Local => "local",
-            ReadMode::Leader => "leader",
-            ReadMode::Log => "log",
-            ReadMode::Lease => "lease",
-        }
+        self.into()
     }
 }
 

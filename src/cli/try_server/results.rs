@@ -3,6 +3,7 @@
 use crate::cli::report::{Failure, Output, stdout_columns};
 use crate::util::text_layout::wrap;
 use serde_json::{Value, json};
+use strum::IntoStaticStr;
 
 /// The width without a terminal. It is so large that other programs get whole paragraphs as lines.
 const COLUMNS: usize = 10_000;
@@ -13,7 +14,8 @@ const MIN_COLUMNS: usize = 40;
 const MARGINS: usize = 4;
 
 /// How a level has ended.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Outcome {
     Passed,
     Failed,
@@ -35,12 +37,7 @@ impl Outcome {
 
     /// The name in JSON.
     fn name(self) -> &'static str {
-        match self {
-            Outcome::Passed => "passed",
-            Outcome::Failed => "failed",
-            Outcome::NotImplemented => "not-implemented",
-            Outcome::NotRun => "not-run",
-        }
+        self.into()
     }
 }
 

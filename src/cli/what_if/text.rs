@@ -15,21 +15,20 @@ use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::util::text::join;
 use crate::util::text_layout::{pad, wrap};
+use strum::VariantArray;
 
 /// The columns of a label such as "Safety", with the space after it.
 const LABEL_WIDTH: usize = 10;
 /// Lines are not made shorter for a narrower terminal than this.
 const MIN_COLUMNS: usize = 30;
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, VariantArray)]
 enum Question {
     Safety,
     Progress,
 }
 
 impl Question {
-    const ALL: [Question; 2] = [Question::Safety, Question::Progress];
-
     fn verdict(self, report: &WhatIfReport) -> &SearchResult {
         match self {
             Question::Safety => &report.safety,
@@ -88,7 +87,14 @@ pub struct Printer<'a> {
 impl<'a> Printer<'a> {
     pub fn new(arguments: &'a WhatIfArguments, ascii: bool, catalog: &'static MessageCatalog) -> Printer<'a> {
         let columns = stdout_columns().map(|columns| columns.max(MIN_COLUMNS));
-        Printer { arguments, ascii, catalog, out: Output::new(), columns, unanswered: Question::ALL.into() }
+        Printer {
+            arguments,
+            ascii,
+            catalog,
+            out: Output::new(),
+            columns,
+            unanswered: Question::VARIANTS.into(),
+        }
     }
 
     /// An unanswered question whose failure is final. A verdict without a failure waits, so that failures come first.
@@ -148,7 +154,7 @@ impl<'a> Printer<'a> {
             self.print_notes(report);
         }
 
-        let has_shown_run = Question::ALL.iter().any(|question| question.has_new_failure(report));
+        let has_shown_run = Question::VARIANTS.iter().any(|question| question.has_new_failure(report));
         let has_saved_run = self.arguments.output.is_some() && report.finding().is_some();
         if has_shown_run || has_saved_run {
             let lab_hint = self.lab_hint();

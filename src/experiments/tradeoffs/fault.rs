@@ -7,6 +7,7 @@ use crate::model::{Event, Facts, LinkSelection, NodeId, NodeSet, PartitionGroups
 use crate::util::text::{distinct, join};
 use serde::Deserialize;
 use std::fmt;
+use strum::VariantArray;
 
 /// A fault or a repair. It follows the requests that arrive at the same time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -62,7 +63,8 @@ impl TryFrom<String> for Target {
     type Error = String;
 
     fn try_from(text: String) -> Result<Target, String> {
-        let mut named = [Target::All, Target::Leader].into_iter().chain(Site::ALL.map(Target::Site));
+        let sites = Site::VARIANTS.iter().copied().map(Target::Site);
+        let mut named = [Target::All, Target::Leader].into_iter().chain(sites);
         if let Some(target) = named.find(|target| target.to_string() == text) {
             return Ok(target);
         }

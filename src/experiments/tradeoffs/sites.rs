@@ -3,20 +3,17 @@
 use crate::model::{NodeId, NodeSet};
 use crate::util::text::join;
 use std::fmt;
+use strum::VariantArray;
 
 /// The latency of a message, as the `cluster` command takes it.
 const WITHIN_SITE: &str = "5..15";
 const BETWEEN_SITES: &str = "30..40";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
 pub enum Site {
     A,
     B,
     C,
-}
-
-impl Site {
-    pub const ALL: [Site; 3] = [Site::A, Site::B, Site::C];
 }
 
 impl fmt::Display for Site {
@@ -59,7 +56,7 @@ impl Sites {
     }
 
     fn iter(&self) -> impl Iterator<Item = (Site, NodeSet)> {
-        Site::ALL.into_iter().zip(self.0.iter().copied())
+        Site::VARIANTS.iter().copied().zip(self.0.iter().copied())
     }
 
     /// The sites without which the other nodes are no majority.

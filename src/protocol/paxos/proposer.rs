@@ -4,9 +4,11 @@ use super::explain::reasons::explain_ballot;
 use super::{Message, Out, Paxos, Proposal, RETRY};
 use crate::model::{Ballot, Command, NodeId, NodeSet, Ticket};
 use crate::protocol::{Effects, Protocol};
+use strum::IntoStaticStr;
 
 /// The phase of a proposer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Phase {
     /// Collects promises (phase 1).
     Prepare,
@@ -19,11 +21,7 @@ pub enum Phase {
 impl Phase {
     /// The name of the phase in facts and traces.
     pub fn name(self) -> &'static str {
-        match self {
-            Phase::Prepare => "prepare",
-            Phase::Propose => "propose",
-            Phase::Done => "done",
-        }
+        self.into()
     }
 }
 

@@ -4,9 +4,11 @@ use super::fields::VOTES;
 use super::message::{Message, RequestVote};
 use super::{ELECTION, HEARTBEAT, Out, Raft, rules};
 use crate::model::{NodeId, PerNode, Rule};
+use strum::IntoStaticStr;
 
 /// A server's role (§5.1).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum Role {
     /// Answers leaders and candidates.
     #[default]
@@ -20,11 +22,7 @@ pub enum Role {
 impl Role {
     /// The name in facts and traces.
     pub fn name(self) -> &'static str {
-        match self {
-            Role::Follower => "follower",
-            Role::Candidate => "candidate",
-            Role::Leader => "leader",
-        }
+        self.into()
     }
 }
 

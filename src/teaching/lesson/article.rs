@@ -18,6 +18,7 @@ use include_dir::{Dir, include_dir};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
+use strum::{IntoStaticStr, VariantArray};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/article");
 
@@ -182,8 +183,9 @@ pub fn executed_lines(excerpt: &Excerpt, session: &Session) -> Vec<usize> {
 }
 
 /// The verdict on a statement. Its catalog key is `article.<name>`. A vague statement never counts as wrong.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum StatementVerdict {
     /// Incorrect.
     Wrong,
@@ -196,18 +198,9 @@ pub enum StatementVerdict {
 }
 
 impl StatementVerdict {
-    /// Every verdict with its name.
-    pub const ALL: [(&'static str, StatementVerdict); 4] = [
-        ("wrong", StatementVerdict::Wrong),
-        ("half", StatementVerdict::Half),
-        ("right", StatementVerdict::Right),
-        ("vague", StatementVerdict::Vague),
-    ];
-
     /// The name used in files and catalog keys.
     pub fn name(self) -> &'static str {
-        let (name, _) = StatementVerdict::ALL[self as usize];
-        name
+        self.into()
     }
 
     /// The number of statements with this verdict.

@@ -22,6 +22,7 @@ use crate::model::Facts;
 use crate::search::Bounds;
 use serde::Deserialize;
 use std::sync::Arc;
+use strum::{IntoStaticStr, VariantArray};
 use toml::Spanned;
 
 pub use super::spanned::{Prose, SpannedCommand, SpannedExpr, Translated};
@@ -89,8 +90,9 @@ pub struct Lesson {
 }
 
 /// The difficulty of a lesson.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum Level {
     /// Recall.
     Easy,
@@ -101,14 +103,9 @@ pub enum Level {
 }
 
 impl Level {
-    /// Every level with its name.
-    pub const ALL: [(&'static str, Level); 3] =
-        [("easy", Level::Easy), ("medium", Level::Medium), ("hard", Level::Hard)];
-
     /// The name used in files. Its catalog key is `level.<name>`.
     pub fn name(self) -> &'static str {
-        let (name, _) = Level::ALL[self as usize];
-        name
+        self.into()
     }
 }
 

@@ -22,6 +22,7 @@ use crate::util::text;
 use fields::{FieldProblems, Fields, MAX_PROBLEMS, SpannedText};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use strum::VariantArray;
 use toml::Spanned;
 
 mod cluster;
@@ -183,7 +184,8 @@ impl LessonReader {
         self.read_languages(fields);
         let chapter =
             self.look_up(&fields.required_string("chapter"), &CHAPTERS.map(|chapter| (chapter, chapter)));
-        let level = self.look_up(&fields.required_string("level"), &Level::ALL);
+        let levels: Vec<_> = Level::VARIANTS.iter().map(|&level| (level.name(), level)).collect();
+        let level = self.look_up(&fields.required_string("level"), &levels);
 
         self.read_cluster_settings(&mut cluster);
         let start = self.read_commands(cluster.optional("start"));

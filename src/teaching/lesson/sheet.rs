@@ -12,6 +12,7 @@
 
 use super::markup::{Block, Style, paragraph};
 use crate::util::text_layout::width;
+use strum::VariantArray;
 
 pub(crate) mod pages;
 mod table;
@@ -140,7 +141,7 @@ impl SheetRow {
 }
 
 /// How much is omitted to save space, from nothing to the most.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 pub enum Compactness {
     /// A margin around everything.
     #[default]
@@ -156,15 +157,6 @@ pub enum Compactness {
 }
 
 impl Compactness {
-    /// Every level, from the roomiest to the most compact.
-    pub const ALL: [Compactness; 5] = [
-        Compactness::Roomy,
-        Compactness::FewEmptyRows,
-        Compactness::NoEmptyRows,
-        Compactness::Brief,
-        Compactness::Bare,
-    ];
-
     /// The most compact level that leaves out no text.
     pub(crate) const NO_EMPTY_ROWS: Compactness = Compactness::NoEmptyRows;
 

@@ -7,9 +7,11 @@ use super::record::{LessonRecord, Progress};
 use crate::teaching::lesson::course::Next;
 use crate::teaching::lesson::library::{LessonCard, library};
 use crate::teaching::practice::{Rule, rule};
+use strum::IntoStaticStr;
 
 /// How far the learner has come in a lesson.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr)]
+#[strum(serialize_all = "lowercase")]
 pub enum LessonStatus {
     /// Not started.
     New,
@@ -40,12 +42,7 @@ impl LessonStatus {
 
     /// The name used in listings. Its catalog key is `learn.<name>`.
     pub fn name(self) -> &'static str {
-        match self {
-            LessonStatus::New => "new",
-            LessonStatus::Begun => "begun",
-            LessonStatus::Known => "known",
-            LessonStatus::Finished => "finished",
-        }
+        self.into()
     }
 }
 

@@ -15,6 +15,7 @@ use crate::tui::widgets::paint::{Painter, below, position_text, to_area};
 use crate::tui::widgets::{sheet, tracker};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
+use strum::VariantArray;
 use table::Table;
 
 mod table;
@@ -230,7 +231,7 @@ fn draw_title(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
 fn fit_text(items: &[SheetItem], columns: u16, rows: u16, reserved_rows: &[u16]) -> Vec<SheetRow> {
     for reserved in reserved_rows {
         let room = usize::from(rows.saturating_sub(*reserved));
-        for compactness in Compactness::ALL {
+        for &compactness in Compactness::VARIANTS {
             let lines = lay_out(items, columns.into(), compactness, 0);
             if lines.len() <= room {
                 return lines;

@@ -6,6 +6,7 @@ use crate::experiments::tradeoffs::{Design, Experiment, Fault, FaultAction, Sett
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeId, NodeSet, UiText};
 use crate::tui::action::digit_index;
+use strum::VariantArray;
 
 /// The latency of a link that the user slows down.
 const SLOW_MS: (u64, u64) = (60, 80);
@@ -128,7 +129,7 @@ impl Tradeoffs {
     fn sites(&self) -> impl Iterator<Item = Target> {
         let designs = &self.experiment.designs;
         let exists = |site: &Site| designs.iter().any(|design| design.sites().nodes_of(*site).is_some());
-        Site::ALL.into_iter().filter(exists).map(Target::Site)
+        Site::VARIANTS.iter().copied().filter(exists).map(Target::Site)
     }
 
     fn change(&self, edit: impl FnOnce(&mut Experiment)) -> Command {

@@ -1,6 +1,7 @@
 //! The excerpts of the article (`assets/article`): the marked lines are those that the last event has executed.
 
 use crate::common::sessions::session_after;
+use strum::VariantArray;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::Profile;
@@ -131,7 +132,8 @@ fn steps_are_marked_as_they_are_taken() {
 #[test]
 fn each_statement_is_reported_in_every_language_with_its_source_and_a_lesson_that_is_there() {
     assert_eq!(statements().len(), 41);
-    assert_eq!(StatementVerdict::ALL.map(|(_, verdict)| verdict.count()), [16, 12, 10, 3]);
+    let counts: Vec<_> = StatementVerdict::VARIANTS.iter().map(|verdict| verdict.count()).collect();
+    assert_eq!(counts, [16, 12, 10, 3]);
     for statement in statements() {
         for language in Language::all().take(2) {
             let (key, fact) = (statement.text(language), statement.fact(language));

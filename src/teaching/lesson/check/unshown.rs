@@ -14,12 +14,13 @@ use crate::teaching::lesson::markup::Text;
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::teaching::lesson::runner::Runner;
 use std::sync::Arc;
+use strum::VariantArray;
 
 /// The picture of a lesson on a phone of 360 by 640 pixels.
 const PHONE_PICTURE: Area = Area { column: 0, row: 0, columns: 46, rows: 16 };
 
 /// A part of the screen that a text can name.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, VariantArray)]
 enum Part {
     Column,
     Timer,
@@ -29,8 +30,6 @@ enum Part {
 }
 
 impl Part {
-    const ALL: [Part; 5] = [Part::Column, Part::Timer, Part::Timeline, Part::Map, Part::Lab];
-
     /// The catalog key of the words by which a text names the part.
     fn names_key(self) -> &'static str {
         match self {
@@ -66,7 +65,7 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<LessonProblem> {
 
         let texts = texts(task).flat_map(Translated::all).filter(|(language, _)| language.has_catalog());
         for (language, prose) in texts {
-            for part in Part::ALL {
+            for &part in Part::VARIANTS {
                 if let Some(byte) = first_unshown_mention(&runner, prose, part, language.catalog()) {
                     warnings.push(lesson.file.problem_inside(&prose.source, byte, part.warning()));
                 }

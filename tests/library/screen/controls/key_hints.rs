@@ -4,6 +4,7 @@ use crate::common::tier::{by_tier, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, new_state, screen, session, until_quiet, wait_for_failing_run};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use strum::VariantArray;
 use synod::i18n::Language;
 use synod::model::Event;
 use synod::storage::settings::Settings;
@@ -184,7 +185,7 @@ fn every_key_that_the_help_lists_does_something() {
 
 #[test]
 fn the_help_lists_every_key_once() {
-    for mode in Mode::ALL {
+    for &mode in Mode::VARIANTS {
         for key in mode.rows().filter_map(|row| row.label()) {
             let covers = |label: &&str| {
                 *label == key
