@@ -1,7 +1,7 @@
 //! `synod progress DIRECTORY`: a row for each student, as a table, CSV or JSON.
 
 use super::assignment::{AssignedLesson, Missed, most_missed};
-use super::formats::{csv_field, for_spreadsheets, json_text};
+use super::formats::{csv_field, for_spreadsheets};
 use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
@@ -145,7 +145,7 @@ impl Report<'_> {
         row
     }
 
-    pub fn json(&self) -> String {
+    pub fn json(&self) -> Value {
         let mut lessons = Vec::new();
         for lesson in self.lessons {
             let title = lesson.title(self.catalog);
@@ -168,7 +168,7 @@ impl Report<'_> {
         }
 
         let students: Vec<Value> = self.students.iter().map(|student| self.student_json(student)).collect();
-        json_text(&json!({ "lessons": lessons, "students": students, "missed": missed_questions }))
+        json!({ "lessons": lessons, "students": students, "missed": missed_questions })
     }
 
     fn student_json(&self, student: &Student) -> Value {

@@ -1,20 +1,8 @@
-//! CSV and JSON for progress reports. They contain text from students' files, which must not be able to make a
-//! spreadsheet or a terminal do anything.
+//! CSV for progress reports. It contains text from students' files, which must not be able to make a spreadsheet or a
+//! terminal do anything.
 
 use crate::model::lookalike::fold_char;
 use crate::util::text::{escape_controls, join};
-
-/// Formats JSON, and also escapes the control characters that JSON allows but terminals act on.
-pub fn json_text(value: &serde_json::Value) -> String {
-    let mut text = String::new();
-    for ch in format!("{value:#}\n").chars() {
-        match ch {
-            '\u{7f}'..='\u{9f}' => text += &format!("\\u{:04x}", u32::from(ch)),
-            _ => text.push(ch),
-        }
-    }
-    text
-}
 
 /// Adds a byte order mark to non-ASCII text, which spreadsheets need to recognize UTF-8.
 pub fn for_spreadsheets(table: String) -> String {
