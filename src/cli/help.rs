@@ -59,7 +59,7 @@ fn find_command<'a>(program: &'a Command, words: &[String]) -> Option<(&'static 
 }
 
 fn about(command: &Command) -> String {
-    command.get_about().map(ToString::to_string).unwrap_or_default()
+    command.get_about().map_or_default(ToString::to_string)
 }
 
 fn heading(key: &str, catalog: &MessageCatalog) -> HelpItem {
@@ -120,7 +120,7 @@ fn introduction(page: &Page, command: &Command, catalog: &MessageCatalog) -> Vec
     ];
 
     // The first paragraph of the description is the purpose.
-    let description = command.get_long_about().map(ToString::to_string).unwrap_or_default();
+    let description = command.get_long_about().map_or_default(ToString::to_string);
     if let Some((_, details)) = description.split_once("\n\n") {
         items.push(HelpItem::text(format!("\n{details}")));
     }
@@ -157,7 +157,7 @@ fn argument_row(argument: &Arg) -> HelpItem {
         Some([name, ..]) => name.to_string(),
         _ => argument.get_id().as_str().to_uppercase(),
     };
-    let short = argument.get_short().map_or(String::new(), |letter| format!("-{letter}, "));
+    let short = argument.get_short().map_or_default(|letter| format!("-{letter}, "));
 
     let term = match argument.get_long() {
         None => value,
@@ -165,5 +165,5 @@ fn argument_row(argument: &Arg) -> HelpItem {
         Some(long) if argument.is_require_equals_set() => format!("{short}--{long}[={value}]"),
         Some(long) => format!("{short}--{long} {value}"),
     };
-    HelpItem::row(term, argument.get_help().map(ToString::to_string).unwrap_or_default())
+    HelpItem::row(term, argument.get_help().map_or_default(ToString::to_string))
 }

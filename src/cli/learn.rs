@@ -228,7 +228,7 @@ pub fn new_lesson(
     chapter: Option<&str>,
     catalog: &MessageCatalog,
 ) -> CommandResult {
-    let id = id.strip_suffix(".toml").unwrap_or(id);
+    let id = id.trim_suffix(".toml");
     let entry = catalog::protocol(protocol)?;
     let text = template::new(id, &Setup::new(entry), chapter, catalog)?;
 

@@ -116,7 +116,7 @@ fn add_counterexamples(
             BugEffect::Violates(id) => ("shortest.breaks", Some(id)),
             BugEffect::DeadEnd(_) => ("shortest.dead-end", None),
         };
-        let name = guarantee.map_or(String::new(), |id| catalog.get(&format!("guarantee.{id}.name")).into());
+        let name = guarantee.map_or_default(|id| catalog.get(&format!("guarantee.{id}.name")).to_string());
         let sentence = UiText::plain(key)
             .with("count", u64::from(example.step_count))
             .with("guarantee", name)
@@ -156,7 +156,7 @@ fn translate_type(name: &str, catalog: &MessageCatalog) -> String {
     if let Some(item) = name.strip_prefix("list of ") {
         return catalog.fill("type.list", &[("what", translate_type(item, catalog).into())]);
     }
-    if let Some(entry) = name.strip_prefix('{').and_then(|rest| rest.strip_suffix('}'))
+    if let Some(entry) = name.strip_circumfix('{', '}')
         && let Some((key, value)) = entry.split_once(": ")
     {
         return format!("{{{key}: {}}}", translate_type(value, catalog));

@@ -74,7 +74,7 @@ impl Recording {
             nodes[usize::from(step.file())].insert(step.node);
         }
 
-        let share_nodes = nodes.windows(2).all(|pair| !pair[0].is_disjoint(&pair[1]));
+        let share_nodes = nodes.array_windows().all(|[a, b]| !a.is_disjoint(b));
         share_nodes && self.node_steps().map(NodeStep::file).is_sorted()
     }
 

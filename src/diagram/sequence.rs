@@ -221,7 +221,7 @@ impl Row {
 
     /// The step number, or the first and the last.
     pub fn number(&self) -> String {
-        self.steps.map(Span::label).unwrap_or_default()
+        self.steps.map_or_default(Span::label)
     }
 }
 

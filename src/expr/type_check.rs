@@ -162,7 +162,7 @@ impl ValueType {
     /// Parses a type from [`fact_table`], such as `list of nodes` or `(nodes, probability) probability`.
     fn parse(written: &'static str) -> ValueType {
         let result = written.rsplit_once(") ").map_or(written, |(_arguments, result)| result);
-        let kind = result.strip_suffix(" or none").unwrap_or(result);
+        let kind = result.trim_suffix(" or none");
         match kind.strip_prefix("list of ") {
             Some(item_kind) => ValueType { kind: item_kind, list_depth: 1 },
             None => ValueType { kind, list_depth: 0 },

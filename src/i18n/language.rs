@@ -12,10 +12,10 @@ use std::sync::{OnceLock, RwLock};
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/i18n");
 
 /// The languages that have a catalog. To add one, add its code here, a folder in `assets/i18n`, and lesson texts.
-#[cfg(not(test))]
-const CODES: &[&str] = &["en", "zh"];
-#[cfg(test)]
-const CODES: &[&str] = &["en", "zh", super::tests::THIRD];
+const CODES: &[&str] = cfg_select! {
+    not(test) => &["en", "zh"],
+    test => &["en", "zh", super::tests::THIRD],
+};
 
 /// The codes of languages that only lessons use, in order of appearance.
 static LESSON_ONLY: RwLock<Vec<&'static str>> = RwLock::new(Vec::new());

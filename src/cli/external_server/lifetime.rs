@@ -94,10 +94,10 @@ pub fn kill_on_signal(handled: HandledSignals) {
         previous_hook(panic);
     }));
 
-    #[cfg(unix)]
-    watch_signals(handled);
-    #[cfg(not(unix))]
-    let _ = handled;
+    cfg_select! {
+        unix => watch_signals(handled),
+        _ => _ = handled,
+    }
 }
 
 /// Starts the thread that stops the servers when a signal arrives.

@@ -148,7 +148,7 @@ fn article(exam: &Exam<'_>, questions: &[ExamQuestion], language: Language) -> V
 fn fingerprint(questions: &[ExamQuestion]) -> String {
     let mut hasher = SipHasher13::new();
     for ExamQuestion { question, harm } in questions {
-        let wrong_answer = harm.as_ref().map_or(String::new(), |harm| harm.answer.to_string());
+        let wrong_answer = harm.as_ref().map_or_default(|harm| harm.answer.to_string());
         hasher.write(format!("{} {wrong_answer}\n", question.identity()).as_bytes());
     }
     format!("{:08x}", hasher.finish() as u32)
@@ -159,7 +159,7 @@ pub fn command(exam: &Exam<'_>, language: Language) -> String {
     let Exam { topics, count, seed, title, .. } = exam;
     let about = if topics.is_empty() { String::new() } else { format!(" --about {}", topics.join(",")) };
     let detail = if language.is_detailed() { "field" } else { "plain" };
-    let title = title.map_or(String::new(), |title| format!(" --title='{}'", title.replace('\'', r"'\''")));
+    let title = title.map_or_default(|title| format!(" --title='{}'", title.replace('\'', r"'\''")));
     format!(
         "synod practice --sheet {count} --seed {seed}{about} --lang {} --words {detail}{title}",
         language.code()
@@ -223,7 +223,7 @@ fn find_harm(question: &Question) -> Option<Harm> {
 }
 
 fn answer_text(question: &Question, index: usize, catalog: &MessageCatalog) -> String {
-    question.answers().nth(index).map(|answer| catalog.format(&answer)).unwrap_or_default()
+    question.answers().nth(index).map_or_default(|answer| catalog.format(&answer))
 }
 
 /// The values with which the template shows a question and its solution.

@@ -80,7 +80,7 @@ fn standardize_state(request: &Value, state: &mut Map<String, Value>) {
 
     // A log may leave out a prefix that has not changed, which is then copied from the request.
     let first_index = log_from.or_else(|| log.first()?["index"].as_u64()).unwrap_or(1);
-    let old_log = request["state"]["log"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let old_log = request["state"]["log"].as_array().map_or_default(Vec::as_slice);
     let prefix = old_log.get(..first_index.saturating_sub(1) as usize).unwrap_or_default();
     log.splice(..0, prefix.iter().cloned());
 }

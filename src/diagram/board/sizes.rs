@@ -172,10 +172,10 @@ impl<'a> BoardSizes<'a> {
         let essential_columns =
             largest(states, |state| state_width(&state.table, &REPLACEABLE_COLUMNS, catalog));
 
-        let look = states.first().map(|state| state.look).unwrap_or_default();
+        let look = states.first().map_or_default(|state| state.look);
 
         BoardSizes {
-            table: states.first().map(|state| state.table.clone()).unwrap_or_default(),
+            table: states.first().map_or_default(|state| state.table.clone()),
             tracker_rows: rounds.min(states.first().map_or(0, max_tracker_rows)),
             has_observations: states.iter().any(|state| !state.table.grid.observations.is_empty()),
             has_alert: states.iter().any(|state| state.notes.has_alert()),

@@ -83,7 +83,7 @@ impl Figures {
             stale: stale_reads().count(),
             messages: (healthy_messages + healthy_writes / 2).checked_div(healthy_writes),
             before: period(0, bounds[0]),
-            after: bounds.windows(2).map(|pair| period(pair[0], pair[1])).collect(),
+            after: bounds.array_windows().map(|&[start, end]| period(start, end)).collect(),
         }
     }
 }

@@ -111,7 +111,7 @@ impl Inquiry<'_, '_> {
 
         // A leader gives up when it steps down, which comes before anything else that it does in that step.
         let first_action = self.past.actions(step).into_iter().next();
-        let cause = first_action.map(ExplainedAction::findings).unwrap_or_default();
+        let cause = first_action.map_or_default(ExplainedAction::findings);
         Some(cause.with(self.past.cite(about_abandoned("why.request-abandoned", index, request), step)))
     }
 }

@@ -36,7 +36,7 @@ impl Inquiry<'_, '_> {
             return WhyAnswer::default();
         };
         let fate = MessageFate::of_newest(self.past, |message| address.matches(message));
-        fate.map(|fate| fate.answer(self.past)).unwrap_or_default()
+        fate.map_or_default(|fate| fate.answer(self.past))
     }
 
     /// The part of a node's state that makes an event impossible.

@@ -172,7 +172,7 @@ impl CausalHistory<'_> {
     fn explain_failure(&mut self, wait: &Wait, leaderships: &mut Vec<Leadership>) -> WhyAnswer {
         if !self.has_heartbeats() {
             let previous = self.previous_attempt(wait.node, wait.fired);
-            return previous.map(|attempt| self.explain_previous_ballot(&attempt)).unwrap_or_default();
+            return previous.map_or_default(|attempt| self.explain_previous_ballot(&attempt));
         }
         let Some(attempt) = self.attempt_joined_in(wait.started, wait.fired) else {
             return WhyAnswer::default();

@@ -103,7 +103,7 @@ impl<'a> Evaluation<'a> {
     }
 
     fn join(&self, items: &[Value<'a>], separator: Option<&Value<'a>>) -> Evaluated<'a> {
-        let separator = separator.map_or(String::new(), Value::to_string);
+        let separator = separator.map_or_default(Value::to_string);
 
         let mut texts = Vec::with_capacity(items.len());
         for item in items {

@@ -208,7 +208,7 @@ fn is_word(text: &str) -> bool {
 
 /// Whether a text is a word in quotes. A string keeps its quotes if a Jepsen history has both `4` and `"4"`.
 fn is_quoted(text: &str) -> bool {
-    text.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')).is_some_and(is_word)
+    text.strip_circumfix('"', '"').is_some_and(is_word)
 }
 
 /// Whether a text looks like a JSON object, whose braces show where it ends.

@@ -46,7 +46,7 @@ impl Outcomes {
 
     /// The participants of a transaction.
     pub(super) fn participants(&self, number: u64) -> NodeSet {
-        self.get(number).map(|outcome| outcome.participants).unwrap_or_default()
+        self.get(number).map_or_default(|outcome| outcome.participants)
     }
 }
 

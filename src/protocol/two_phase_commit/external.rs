@@ -246,7 +246,7 @@ impl ExternalStep {
         let mut open = BTreeMap::new();
         for (number, &Votes { participants, yes }) in &self.open {
             let known = before.open.get(number).or(expected.open.get(number));
-            let command = known.map(|transaction| transaction.command.clone()).unwrap_or_default();
+            let command = known.map_or_default(|transaction| transaction.command.clone());
             let since = known.map_or(now, |transaction| transaction.start_ms);
             open.insert(*number, OpenTransaction { command, participants, yes_votes: yes, start_ms: since });
         }
@@ -387,7 +387,7 @@ impl TwoPhaseCommit {
 
     /// The yes votes that the coordinator has counted for an open transaction.
     pub(crate) fn yes_votes(&self, number: u64) -> NodeSet {
-        self.open.get(&number).map(|open| open.yes_votes).unwrap_or_default()
+        self.open.get(&number).map_or_default(|open| open.yes_votes)
     }
 
     /// This node without a participant's records of transactions that will not commit.

@@ -34,7 +34,7 @@ impl Grammar {
         let mut column = list.column;
         for item in list.text.split(',') {
             let member = item.trim();
-            let name = member.strip_suffix(LEARNER).unwrap_or(member);
+            let name = member.trim_suffix(LEARNER);
             let node = self.parse_node(Word { text: name, column })?;
 
             members.push(format!("{node}{}", &member[name.len()..]));

@@ -43,9 +43,9 @@ impl Grammar {
 
         let is_name =
             |word: &str| BALLOT_NAMES.iter().any(|name| word.trim_matches('-').eq_ignore_ascii_case(name));
-        let mut arguments = words.windows(2).filter(|pair| is_name(pair[0]));
+        let mut arguments = words.array_windows().filter(|[name, _]| is_name(name));
         let command =
-            arguments.find_map(|pair| parse(&format!("ballot {node} {}", pair[1]), self).ok()?)?;
+            arguments.find_map(|[_, value]| parse(&format!("ballot {node} {value}"), self).ok()?)?;
         Some(UiText::plain("error.ballot-in-value").with("line", command.to_string()))
     }
 }
@@ -72,6 +72,6 @@ fn second_command(value: &str) -> Option<UiText> {
 
 /// Finds quotes around the whole value.
 fn quotes(value: &str) -> Option<UiText> {
-    value.strip_prefix(QUOTES)?.strip_suffix(QUOTES)?;
+    value.strip_circumfix(QUOTES, QUOTES)?;
     Some(UiText::plain("error.quotes-in-value"))
 }

@@ -197,7 +197,7 @@ impl LessonCard {
 
 /// The value in the first line of the form `key = "value"`.
 fn string_field<'t>(lines: &'t str, key: &str) -> Option<&'t str> {
-    lines.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix(" = \"")?.strip_suffix('"'))
+    lines.lines().find_map(|line| line.strip_prefix(key)?.strip_circumfix(" = \"", '"'))
 }
 
 /// One table of a lesson file. If possible, only its own lines are parsed.

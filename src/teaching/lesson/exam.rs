@@ -49,5 +49,5 @@ impl Sentence {
 
 /// The blocks of a text that has no computed values.
 fn blocks(text: &Translated<Prose>, language: Language) -> Vec<Block> {
-    text.get(language).map_or(Vec::new(), |prose| prose.text.blocks().to_vec())
+    text.get(language).map_or_default(|prose| prose.text.blocks().to_vec())
 }

@@ -327,7 +327,7 @@ impl<'a> DraftTask<'a> {
         }
 
         // The expectations of the last beat decide which answer is right.
-        let expected = self.beats.last().map_or(String::new(), |beat| conjunction(&beat.expectations));
+        let expected = self.beats.last().map_or_default(|beat| conjunction(&beat.expectations));
         for (answer, suffix) in self.answers.iter_mut().zip('a'..) {
             answer.id = suffix.into();
             answer.holds = if answer.is_right { expected.clone() } else { format!("not ({expected})") };

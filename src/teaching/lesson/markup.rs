@@ -518,8 +518,8 @@ fn read_insert(content: &str, grammar: Grammar, numbers: &[&str]) -> Result<Plac
 /// The name in `key("…")` or `label("…")`.
 fn call_argument<'a>(function: &str, expression: &'a str) -> Option<&'a str> {
     let call = expression.strip_prefix(function)?;
-    let argument = call.strip_prefix('(')?.strip_suffix(')')?.trim();
-    ['"', '\''].into_iter().find_map(|quote| argument.strip_prefix(quote)?.strip_suffix(quote))
+    let argument = call.strip_circumfix('(', ')')?.trim();
+    ['"', '\''].into_iter().find_map(|quote| argument.strip_circumfix(quote, quote))
 }
 
 /// Markdown that lessons cannot display, such as a heading or an image.

@@ -396,7 +396,7 @@ pub(super) fn verb_of(command: &ScriptCommand) -> String {
 /// resizing the cluster never is. Unless the goal lists its verbs, everything else is allowed, except that `break` and
 /// `mend` must occur in the solution.
 pub fn allows_verb(task: &Task, verb: &str) -> bool {
-    let listed_verbs = task.goal.as_ref().map(|goal| goal.allow.as_slice()).unwrap_or_default();
+    let listed_verbs = task.goal.as_ref().map_or_default(|goal| goal.allow.as_slice());
     is_allowed(task, listed_verbs, verb)
 }
 

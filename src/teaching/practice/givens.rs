@@ -108,7 +108,7 @@ impl Givens {
         }
         for column in &self.table.grid.columns {
             let tile = column.tiles[node.index()].as_ref();
-            cells.push(tile.map(|tile| tile_text(tile, catalog)).unwrap_or_default());
+            cells.push(tile.map_or_default(|tile| tile_text(tile, catalog)));
         }
         cells
     }

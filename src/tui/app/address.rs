@@ -80,7 +80,7 @@ pub fn to_share(state: &State) -> Result<String, Diagnostic> {
         LAST_LAB => Err(Diagnostic::from_key("browser.too-long")),
         TRACE => Err(Diagnostic::from_key("browser.no-trace-link")),
         _ if own_lesson::is_open(state) => Ok(OWN_LESSON.into()),
-        _ if state.screens.lesson().is_some() => Ok(address.strip_suffix(IN_LAB).unwrap_or(&address).into()),
+        _ if state.screens.lesson().is_some() => Ok(address.trim_suffix(IN_LAB).into()),
         // A full stop after the link must not become a part of the last command.
         _ if address.starts_with(LAB_PREFIX) => Ok(address + "\n"),
         _ => Ok(address),
@@ -121,7 +121,7 @@ fn of_lab(lab: &Lab) -> String {
         return LAST_LAB.into();
     }
     let script = lab.session.script();
-    let captions = lab.phases.captions.as_ref().map(|captions| captions.to_comments()).unwrap_or_default();
+    let captions = lab.phases.captions.as_ref().map_or_default(|captions| captions.to_comments());
 
     // A link without captions is better than none.
     let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);

@@ -155,7 +155,7 @@ pub(crate) fn next_button(state: &State, screen: &LessonScreen) -> Item {
     match binding_of(state, "space") {
         Some((_, UiCommand::Deliver)) => {
             let message = screen.message_to_deliver();
-            let note = message.map(|message| message.description(catalog)).unwrap_or_default();
+            let note = message.map_or_default(|message| message.description(catalog));
             Item { note, ..Item::main(catalog.get("browser.deliver"), message.map(|_| UiCommand::Deliver)) }
         }
         Some((label, command)) => {

@@ -297,7 +297,7 @@ fn night_summary(night: &NightShift, catalog: &MessageCatalog) -> Vec<SheetItem>
 }
 
 fn answer_text(case: &Case, index: usize, catalog: &MessageCatalog) -> String {
-    case.answers().nth(index).map_or(String::new(), |answer| catalog.format(&answer))
+    case.answers().nth(index).map_or_default(|answer| catalog.format(&answer))
 }
 
 /// Fills a catalog entry with the message of a case, its receiver, and its sender if it has one.
@@ -316,7 +316,7 @@ impl Mistake {
     pub fn feedback(&self, catalog: &MessageCatalog) -> String {
         let Some(example) = self.example_run() else { return String::new() };
         let violation = example.sentences.last();
-        let violation_text = violation.map_or_else(String::new, |text| catalog.format(text));
+        let violation_text = violation.map_or_default(|text| catalog.format(text));
 
         let steps = example.steps();
         let key = match steps {

@@ -63,7 +63,7 @@ impl BoardLayout {
 
     /// The size that all cards have.
     fn card(&self) -> Area {
-        self.card_areas.first().map(|(_, card_area)| *card_area).unwrap_or_default()
+        self.card_areas.first().map_or_default(|(_, card_area)| *card_area)
     }
 }
 

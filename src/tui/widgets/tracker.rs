@@ -205,7 +205,7 @@ impl Writer<'_> {
         // A lesson that compares two rounds refers to their full titles.
         let shortened_at = if rounds.len() > 1 { Squeeze::NoNames } else { Squeeze::ShortWords };
         let titles = worded(if self.squeeze >= shortened_at { Wording::Short } else { self.titles });
-        if titles.windows(2).any(|pair| pair[0] == pair[1]) { worded(Wording::Full) } else { titles }
+        if titles.array_windows().any(|[a, b]| a == b) { worded(Wording::Full) } else { titles }
     }
 
     /// Joins the last phases of an entry, which take one step. A phase “Commit” would still be ahead of an entry that a

@@ -3,6 +3,7 @@
 use crate::common::random::Rng;
 use crate::common::tier::by_tier;
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester, SequentialSpec};
+use std::assert_matches;
 use std::collections::BTreeSet;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::model::{
@@ -258,8 +259,8 @@ fn unanswered_requests_contradict_nothing() {
     // It was accepted in another term.
     after.record_reply(NodeId::FIRST, Ticket { epoch: 7, index: 0 }, done("x=1", 10), true);
     assert!(after.violation.is_none() && !after.has_replies() && after.len() == 3);
-    assert!(matches!(after.get(0).unwrap().status, RequestStatus::Pending));
-    assert!(matches!(after.get(2).unwrap().status, RequestStatus::Refused(None)));
+    assert_matches!(after.get(0).unwrap().status, RequestStatus::Pending);
+    assert_matches!(after.get(2).unwrap().status, RequestStatus::Refused(None));
     after.record_read_reply(1, ReadResult { value: 7_u64.into(), last_write_index: 0 }, when(11));
     assert!(before.violation.is_none() && after.violation.is_some());
     assert!(before.get(1).unwrap().reply().is_none() && after.get(1).unwrap().reply().is_some());

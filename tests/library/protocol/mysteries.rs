@@ -1,6 +1,7 @@
 //! The mysteries: a solution breaks neither the correct protocol nor another mystery, so it identifies the hidden bug.
 //! Their clusters and solutions are in the lesson files.
 
+use std::assert_matches;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use synod::catalog::Setup;
@@ -96,7 +97,7 @@ fn each_golf_task_says_whether_its_par_is_proved() {
         let goal = &file["goal"];
         // The checker plays the solution and counts its events. A par without a kind is the best known one.
         let kind = goal.get("par_kind").and_then(|kind| kind.as_str());
-        assert!(matches!(kind, Some("proven" | "best-known")), "{name}: {kind:?}");
+        assert_matches!(kind, Some("proven" | "best-known"), "{name}: {kind:?}");
         assert!(goal["par"].as_integer().is_some(), "{name}");
     }
 }

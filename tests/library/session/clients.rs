@@ -1,5 +1,6 @@
 //! The requests and answers of clients in a run.
 
+use std::assert_matches;
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
@@ -44,7 +45,7 @@ fn a_proposer_tells_its_client_what_is_decided_whatever_it_asked_for() {
     let (_, clients) = clients("paxos", &[], &lines);
     let first = clients.get(0).unwrap().reply().unwrap();
     assert_eq!((&*first.result.command, first.result.index), ("X", None));
-    assert!(matches!(&clients.get(1).unwrap().status, RequestStatus::Refused(Some(_))));
+    assert_matches!(&clients.get(1).unwrap().status, RequestStatus::Refused(Some(_)));
     assert!(clients.violation.is_none() && clients.has_replies());
 }
 
@@ -63,7 +64,7 @@ fn a_read_misses_a_lost_write() {
     ];
     let (_, right) = clients("raft", &[], &lines);
     // n1 is deposed, so its clients get no answer.
-    assert!(matches!(right.get(0).unwrap().status, RequestStatus::Unknown));
+    assert_matches!(right.get(0).unwrap().status, RequestStatus::Unknown);
     assert!(right.get(1).unwrap().reply().is_some() && right.violation.is_none());
     let lines = [
         "fire n1 election",

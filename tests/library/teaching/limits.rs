@@ -2,6 +2,7 @@
 
 use crate::common::program::isolated_command;
 use crate::common::tier::{by_tier, is_in_time};
+use std::assert_matches;
 use std::fs::File;
 use std::path::Path;
 use std::process::Stdio;
@@ -88,7 +89,7 @@ fn harmless(name: &str, files: &[(&str, Vec<u8>)], expected_text: &str) {
         head(&checked.said)
     );
     let learned = run(folder.path(), &["learn", files[0].0, "--plain"]);
-    assert!(matches!(learned.code, Some(0 | 2)), "{name}: {:?} {}", learned.code, head(&learned.said));
+    assert_matches!(learned.code, Some(0 | 2), "{name}: {:?} {}", learned.code, head(&learned.said));
     for (does, done) in [("check", checked), ("learn", learned)] {
         assert!(!done.said.contains(is_unsafe), "{name}, {does}: {}", head(&done.said));
         assert!(!done.said.contains("panicked"), "{name}, {does}: {}", head(&done.said));

@@ -94,10 +94,8 @@ impl Episode<'_> {
     /// larger broadcasts are picked more often.
     fn broadcast_causes(&self) -> Vec<usize> {
         let mut causes = Vec::new();
-        for neighbors in self.run.messages.windows(2) {
-            if let [message, next] = neighbors
-                && message.cause == next.cause
-            {
+        for [message, next] in self.run.messages.array_windows() {
+            if message.cause == next.cause {
                 causes.push(message.cause);
             }
         }

@@ -505,8 +505,7 @@ fn explain_hopeless_count(statements: &mut [Statement], context: &StepContext<'_
     } else {
         records_by_slot(&facts.safety)
             .get(count.number("slot"))
-            .map(|slot| slot.acceptors_of(ballot))
-            .unwrap_or_default()
+            .map_or_default(|slot| slot.acceptors_of(ballot))
     };
 
     if let Some(names) = blocking_acceptors(ballot, voters, &facts)

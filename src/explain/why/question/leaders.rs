@@ -127,7 +127,7 @@ impl Survey<'_> {
     /// Who can win an election, if the logs differ and an election is likely or the run has not started.
     pub(super) fn about_winners(&self) -> Option<Question> {
         let facts = self.facts;
-        let logs_differ = facts.nodes.windows(2).any(|pair| log_end(&pair[0]) != log_end(&pair[1]));
+        let logs_differ = facts.nodes.array_windows().any(|[a, b]| log_end(a) != log_end(b));
         let is_relevant = facts.newest_leader().is_none() || !facts.down().is_empty() || facts.step == 0;
         if !facts.has_leaders() || !logs_differ || !is_relevant {
             return None;

@@ -197,7 +197,7 @@ fn limit_start(words: &[&[Char]]) -> Option<usize> {
 
 /// Returns a word without lookalikes and capitals, or an empty string if there are too few words.
 fn folded_word(words: &[&[Char]], index: usize) -> String {
-    words.get(index).map(|word| text(&folded(word))).unwrap_or_default()
+    words.get(index).map_or_default(|word| text(&folded(word)))
 }
 
 /// Returns the column at which a word begins, or one beyond the line if there are too few words.

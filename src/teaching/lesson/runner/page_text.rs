@@ -340,7 +340,7 @@ impl Runner {
 
     /// A text in the learner's language, with its placeholders filled from these facts.
     pub fn fill(&self, text: &Translated<Prose>, facts: &Arc<Facts>) -> Vec<Block> {
-        text.get(self.language).map_or(Vec::new(), |prose| self.fill_prose(prose, facts))
+        text.get(self.language).map_or_default(|prose| self.fill_prose(prose, facts))
     }
 
     /// Fills the placeholders of one text. If a value cannot be computed, which the checker reports, the text is empty.

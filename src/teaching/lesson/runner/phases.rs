@@ -12,12 +12,12 @@ use crate::sim::script::ScriptCommand;
 impl Runner {
     /// Delivers the oldest message, and the others of its phase in the lab.
     pub(crate) fn deliver_phase(&mut self) -> Result<(), CommandError> {
-        self.deliver_all(self.learner_run().map_or(Vec::new(), |turn| turn.run.phase_deliveries()))
+        self.deliver_all(self.learner_run().map_or_default(|turn| turn.run.phase_deliveries()))
     }
 
     /// Delivers a message, and the others of its broadcast.
     pub(crate) fn deliver_broadcast(&mut self, first: Option<MessageId>) -> Result<(), CommandError> {
-        self.deliver_all(self.learner_run().map_or(Vec::new(), |turn| turn.run.broadcast_deliveries(first)))
+        self.deliver_all(self.learner_run().map_or_default(|turn| turn.run.broadcast_deliveries(first)))
     }
 
     /// Stops as soon as the exercise is solved.

@@ -45,7 +45,7 @@ impl Runner {
 
         let mut lines = Vec::new();
         for (run, view) in self.views().iter().enumerate() {
-            let prefix = self.run_name(run).map_or(String::new(), |name| format!("{name}: "));
+            let prefix = self.run_name(run).map_or_default(|name| format!("{name}: "));
             let notes = view.overview.notes.describe(self.language.catalog());
             lines.extend(notes.iter().map(|note| format!("{prefix}{note}")));
         }

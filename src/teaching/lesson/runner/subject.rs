@@ -32,8 +32,8 @@ impl TaskPath<'_> {
 /// mean other messages.
 fn messages_along(history: &History, stops: &[MomentId]) -> Vec<MessageId> {
     let mut messages = Vec::new();
-    for ends in stops.windows(2).take_while(|ends| history.is_ancestor(ends[0], ends[1])) {
-        let (_, moments) = history.path_between(ends[0], ends[1]);
+    for &[from, to] in stops.array_windows().take_while(|&&[from, to]| history.is_ancestor(from, to)) {
+        let (_, moments) = history.path_between(from, to);
         messages.extend(moments.into_iter().filter_map(|moment| history.moment(moment)?.event.message()));
     }
     messages.sort_unstable();
@@ -76,9 +76,9 @@ impl Runner {
         let mut origin = if shows_start { last_episode(history, path.before_start, begin) } else { begin };
         let mut before_beats = begin;
         let mut before_last_beat = begin;
-        for ends in path.moments[..=beats_done].windows(2) {
-            before_last_beat = first_shown(history, ends[0], ends[1]);
-            let has_gone_back = before_last_beat != ends[0];
+        for &[from, to] in path.moments[..=beats_done].array_windows() {
+            before_last_beat = first_shown(history, from, to);
+            let has_gone_back = before_last_beat != from;
             if has_gone_back {
                 origin = before_last_beat;
                 before_beats = before_last_beat;

@@ -192,7 +192,7 @@ const SERVED: Objective = Objective {
     reached: |sim, _, _| {
         let up = sim.config().node_ids().map(|node| sim.node(node)).filter(|node| node.up);
         let last_applied: Vec<Option<Datum>> = up.map(|node| node.field(fields::APPLIED.name)).collect();
-        is_last_request_answered(sim) && last_applied.windows(2).all(|pair| pair[0] == pair[1])
+        is_last_request_answered(sim) && last_applied.array_windows().all(|[a, b]| a == b)
     },
     text_key: "practice.slower.applied",
 };

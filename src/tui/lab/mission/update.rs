@@ -153,7 +153,7 @@ fn about_goal(key: &'static str, runner: &Runner) -> UiText {
 }
 
 fn goal_text(runner: &Runner) -> String {
-    runner.conditions().get(runner.goal_index()).map(|(blocks, _)| with_backticks(blocks)).unwrap_or_default()
+    runner.conditions().get(runner.goal_index()).map_or_default(|(blocks, _)| with_backticks(blocks))
 }
 
 /// A text of the lesson in the notation of the lab's hints, which have their keys between backticks.
@@ -162,7 +162,7 @@ pub(super) fn with_backticks(blocks: &[Block]) -> String {
     for block in blocks {
         let spans = block.spans.iter().map(|span| {
             // The lab is open already, so the key that opens it is left out.
-            let key = span.text.strip_prefix("tab ").unwrap_or(&span.text);
+            let key = span.text.trim_prefix("tab ");
             if span.style.key { format!("`{key}`") } else { span.text.clone() }
         });
         paragraphs.push(spans.collect::<String>());

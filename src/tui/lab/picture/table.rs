@@ -43,7 +43,7 @@ impl Cards {
     pub fn of(hit_map: &HitMap) -> Cards {
         let mut columns: Vec<_> = hit_map.cards.iter().map(|(node, card)| (*node, to_rect(*card))).collect();
         let has_bodies = columns.iter().any(|(_, card)| card.height > 1);
-        if columns.windows(2).any(|pair| pair[0].1.y != pair[1].1.y) {
+        if columns.array_windows().any(|[(_, left), (_, right)]| left.y != right.y) {
             columns.clear();
         }
         Cards { columns, has_bodies }
@@ -146,7 +146,7 @@ pub(crate) fn acceptor_headings(
     cx: Context<'_>,
 ) -> Vec<(NodeId, Rect)> {
     let places = band_places(area, screen, cards, cx).filter(|places| places.is_below_cards);
-    let mut columns = places.map_or(Vec::new(), |places| places.cells);
+    let mut columns = places.map_or_default(|places| places.cells);
     columns.retain(|(node, _)| cx.lab.facts.config.acceptors().contains(*node));
     columns
 }

@@ -82,7 +82,7 @@ impl FeaturedBug {
         }
 
         let guarantee =
-            self.script.lines().find_map(|line| line.strip_prefix("expect '")?.strip_suffix("' in violated"));
+            self.script.lines().find_map(|line| line.strip_circumfix("expect '", "' in violated"));
         Ok((session, Subject { guarantee, prevention, ..Subject::default() }))
     }
 }

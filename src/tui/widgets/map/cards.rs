@@ -160,7 +160,7 @@ pub fn over_edge(style: Style) -> Style {
 fn first_fitting(texts: &[String], columns: u16, theme: Theme) -> String {
     let columns = usize::from(columns);
     let fitting = texts.iter().find(|text| width(text) <= columns).or(texts.last());
-    fitting.map_or(String::new(), |text| cut(text, columns, theme.glyphs.more))
+    fitting.map_or_default(|text| cut(text, columns, theme.glyphs.more))
 }
 
 /// Draws the card of a node. `letter` names its group, if no line shows the partition.

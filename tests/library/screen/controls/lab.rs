@@ -8,6 +8,7 @@ use crate::screen::harness::{
 use crate::screen::picture::busy_map::layout;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::Rect;
+use std::assert_matches;
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
 use synod::model::Event;
@@ -137,7 +138,7 @@ fn space_performs_the_selected_event() {
     }
     assert!(column(&app).contains("'s election timeout in "), "{}", column(&app));
     press(&mut app, "space");
-    assert!(matches!(last(&app), Event::Timeout(_, timer, _) if timer.name == "election"));
+    assert_matches!(last(&app), Event::Timeout(_, timer, _) if timer.name == "election");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use crate::screen::harness::{
     App, NARROW, WIDE, assert_shows, holds, home_lab, is_cut, lab, last_event, narrow_screen, node, render,
     rows, screen_prose, wait_for_failing_run,
 };
+use std::assert_matches;
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::model::{Event, ReadMode};
@@ -197,7 +198,7 @@ fn with_leases_the_offered_read_uses_one() {
     let mut app = home_lab("raft", "N [Options] [lease=on] <elect-leader> <commit-write>");
     app.perform("read");
     press(&mut app, "enter");
-    assert!(matches!(last_event(&app), Event::Read(_, _, ReadMode::Lease)));
+    assert_matches!(last_event(&app), Event::Read(_, _, ReadMode::Lease));
     assert!(lab(&app).facts.clients.newest_first().next().unwrap().1.reply().is_some());
 }
 

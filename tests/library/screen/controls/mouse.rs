@@ -5,6 +5,7 @@ use crate::screen::controls::lab::click;
 use crate::screen::driver::{menu, press};
 use crate::screen::harness::{App, home_lab, is_cut, lab, render, screen};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use std::assert_matches;
 use synod::diagram::areas::Area;
 use synod::i18n::Language;
 use synod::tui::action::{LabCommand, UiCommand};
@@ -167,7 +168,7 @@ fn a_second_click_delivers_only_the_message_that_it_hits() {
             update::mouse(&mut app, MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE });
         }
         if lab(&app).facts.step != step {
-            assert!(matches!(target, Target::Message(id) if lab(&app).in_flight(id).is_none()), "{target:?}");
+            assert_matches!(target, Target::Message(id) if lab(&app).in_flight(id).is_none(), "{target:?}");
             deliveries += 1;
         }
     }

@@ -5,6 +5,7 @@ use crate::common::tier::{by_tier, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, five_node_lab, holds, home_lab, lab, screen};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use std::assert_matches;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{Event, RequestStatus};
@@ -146,7 +147,7 @@ fn a_round_that_advances_is_never_called_stalled() {
 fn heartbeats_are_skipped_until_a_follower_times_out() {
     let app = home_lab("raft", "<elect-leader> k →");
     let event = &lab(&app).session.history().last_step().unwrap().event;
-    assert!(matches!(event, Event::Timeout(_, timer, _) if timer.name == "election"), "{event}");
+    assert_matches!(event, Event::Timeout(_, timer, _) if timer.name == "election", "{event}");
 }
 
 #[test]

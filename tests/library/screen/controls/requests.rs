@@ -5,6 +5,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::{
     NARROW, WIDE, five_node_lab, home_lab, last_event, narrow_screen, node, screen, screen_prose,
 };
+use std::assert_matches;
 use synod::i18n::Language;
 use synod::model::Event;
 
@@ -14,15 +15,15 @@ fn a_request_goes_to_the_leader_unless_the_user_insists() {
         let mut app = home_lab(protocol, &format!("{keys} 3 c"));
         assert!(screen(&mut app, NARROW).contains("n3 would reject a request now, so this one goes to n1."));
         press(&mut app, "enter");
-        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(1)), "{protocol}");
+        assert_matches!(last_event(&app), Event::Request(to, _) if to == node(1), "{protocol}");
         assert!(screen(&mut app, NARROW).contains("The request went to n1, because n3"), "{protocol}");
         press(&mut app, "c tab enter");
-        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(3)), "{protocol}");
+        assert_matches!(last_event(&app), Event::Request(to, _) if to == node(3), "{protocol}");
 
         press(&mut app, "k c");
         assert!(screen(&mut app, NARROW).contains("n3 is down, so this request goes to n1."));
         press(&mut app, "tab enter");
-        assert!(matches!(last_event(&app), Event::Request(to, _) if to == node(1)), "{protocol}");
+        assert_matches!(last_event(&app), Event::Request(to, _) if to == node(1), "{protocol}");
     }
     assert!(
         screen_prose(&mut home_lab("raft", "<elect-leader> k c"), NARROW)

@@ -2,6 +2,7 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, session};
+use std::assert_matches;
 use synod::i18n::Language;
 
 fn fresh() -> App {
@@ -15,10 +16,10 @@ fn messages_on_a_slow_link_take_longer_until_the_link_is_reset() {
         lab(app).facts.messages.iter().map(|flight| flight.due - flight.sent_at).collect::<Vec<_>>()
     };
     press(&mut app, "x h esc 1 t");
-    assert!(matches!(travels(&app)[..], [400, 5..=15]), "{:?}", travels(&app));
+    assert_matches!(travels(&app)[..], [400, 5..=15], "{:?}", travels(&app));
     assert!(lab(&app).session.script().ends_with("slow n1>n2 400ms\nfire n1 election\n"));
     press(&mut app, "← x h esc 1 t");
-    assert!(matches!(travels(&app)[..], [5..=15, 5..=15]), "{:?}", travels(&app));
+    assert_matches!(travels(&app)[..], [5..=15, 5..=15], "{:?}", travels(&app));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use crate::screen::course::lost_task::page;
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, NARROW, home_lab, lab, render};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
+use std::assert_matches;
 use synod::i18n::Language;
 use synod::model::{Event, MessageId};
 use synod::tui::action::{LabCommand, UiCommand};
@@ -134,7 +135,7 @@ fn a_timer_and_a_story_keep_the_usual_phase() {
 
     let story = "b g p → ";
     let mut app = home_lab("raft", &format!("{story} ↓"));
-    assert!(matches!(lab(&app).selection.event, Some(Target::Message(_))));
+    assert_matches!(lab(&app).selection.event, Some(Target::Message(_)));
     assert_eq!(phase(&mut app), phase(&mut home_lab("raft", story)));
 }
 

@@ -4,6 +4,7 @@ use crate::screen::app::touch;
 use crate::screen::course::lesson;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, home_lab, lab, screen, session, unframed};
+use std::assert_matches;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::teaching::lesson::library::library;
@@ -72,7 +73,7 @@ fn the_inspector_follows_the_selection_until_it_is_closed() {
 #[test]
 fn a_slow_message_is_marked_in_place_of_the_next_timer_and_shows_its_delay() {
     let app = raft(&[], &["slow n1 400ms", "fire n1 election"], "i");
-    assert!(matches!(lab(&app).current_event(), Some(Target::Message(_))));
+    assert_matches!(lab(&app).current_event(), Some(Target::Message(_)));
     assert_has(&spoken(&app), &["the message is due in 400 ms"]);
 }
 

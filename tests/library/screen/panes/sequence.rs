@@ -5,6 +5,7 @@ use crate::common::tier::by_tier;
 use crate::screen::controls::lab::click;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
+use std::assert_matches;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::Event;
@@ -78,7 +79,7 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
     let seen = screen(&mut app, WIDE);
     assert!(!seen.contains("n3 promises") && seen.contains("in flight to n3"), "{seen}");
     press(&mut app, "↑ ↓ enter");
-    assert!(matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_)));
+    assert_matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_));
     assert_eq!(lab(&app).facts.step, 4);
 }
 

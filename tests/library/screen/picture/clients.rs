@@ -2,6 +2,7 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{NARROW, app, assert_screen_snapshot, home_lab, lab, screen, session};
+use std::assert_matches;
 use synod::i18n::Language;
 use synod::model::{LinearizabilityViolation, RequestStatus};
 use synod::session::Session;
@@ -95,7 +96,7 @@ fn client_responses_rewind_with_the_state_and_belong_to_their_branch() {
     }
     assert_eq!(told(&session), (3, 1));
     // The server is down, so there will be no answer.
-    assert!(matches!(session.history().clients().get(2).unwrap().status, RequestStatus::Unknown));
+    assert_matches!(session.history().clients().get(2).unwrap().status, RequestStatus::Unknown);
     assert!(session.history().clients().violation.is_none());
     session.read("switch main", &mut |_| {}).unwrap();
     assert_eq!(told(&session), (4, 3));

@@ -7,6 +7,7 @@ use crate::screen::harness::{App, app, assert_screen_snapshot, lab, screen};
 use crate::screen::picture::busy_map::{Map, busy_run, led, map, opened};
 use crate::screen::picture::whole::played;
 use ratatui::layout::Rect;
+use std::assert_matches;
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::diagram::contents::ShownMessage;
@@ -402,7 +403,7 @@ fn votes_and_commits_are_visible_together_with_a_long_log() {
 fn a_log_that_ends_left_of_the_visible_entries_says_where() {
     let seen = screen(&mut with_entries(40, &[]), SMALL);
     let ends: Vec<&str> = seen.lines().filter(|row| row.contains("ends at")).collect();
-    assert!(matches!(ends[..], [row] if row.starts_with(" n5") && row.contains("ends at index 2")), "{seen}");
+    assert_matches!(ends[..], [row] if row.starts_with(" n5") && row.contains("ends at index 2"), "{seen}");
 }
 
 #[test]

@@ -6,6 +6,7 @@ use crate::screen::course::lesson::screen;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, app, holds, lab, written_row};
 use crate::screen::picture::torn_text::from_home;
+use std::assert_matches;
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::model::{Event, UiText};
@@ -141,10 +142,10 @@ fn heartbeats_and_their_replies_share_a_row_among_other_messages() {
 #[test]
 fn space_delivers_a_message_before_a_heartbeat_timer_doubles_it() {
     let mut app = after("R →*4 W → → W → → W", WIDE);
-    assert!(matches!(lab(&app).session.cluster().next_event(), Some((Event::Timeout(..), _))));
+    assert_matches!(lab(&app).session.cluster().next_event(), Some((Event::Timeout(..), _)));
 
     press(&mut app, "space");
-    assert!(matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_)));
+    assert_matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_));
 }
 
 #[test]

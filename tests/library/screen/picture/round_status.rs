@@ -2,6 +2,7 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
+use std::assert_matches;
 use synod::explain::why::CausalHistory;
 use synod::explain::why::question::{self, Focus};
 use synod::i18n::Language;
@@ -237,7 +238,7 @@ fn a_candidate_has_not_lost_while_its_winning_vote_is_in_flight() {
     assert!(!shown(&mut after("raft", overtaken)).contains("lost:"));
 
     let app = after("raft", &format!("{overtaken}; drop n2>n1 vote-reply"));
-    assert!(matches!(lab(&app).cache.overview.rounds[0].state, synod::model::overview::RoundState::Stuck(_)));
+    assert_matches!(lab(&app).cache.overview.rounds[0].state, synod::model::overview::RoundState::Stuck(_));
 }
 
 #[test]

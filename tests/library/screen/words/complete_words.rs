@@ -4,6 +4,7 @@ use crate::screen::course::lesson::{lesson_after, screen as lesson_screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{NARROW, WIDE, home_lab, lab, last_event, screen_prose};
 use crate::screen::picture::whole::played;
+use std::assert_matches;
 use synod::i18n::Language;
 use synod::model::Event;
 
@@ -25,7 +26,7 @@ fn after_going_back_the_next_row_shows_the_recorded_step_or_nothing() {
     let seen = screen_prose(&mut app, NARROW);
     assert!(seen.contains("client request tea") && !seen.contains("request X"), "{seen}");
     press(&mut app, "space");
-    assert!(matches!(last_event(&app), Event::Request(node, _) if node.to_string() == "n4"));
+    assert_matches!(last_event(&app), Event::Request(node, _) if node.to_string() == "n4");
 
     // A timer is due, but the recorded step is a crash.
     let mut app = played("cluster raft nodes=3; kill n2; goto 0", "");

@@ -7,6 +7,7 @@ use crate::screen::harness::{
     App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, screen_prose,
     session, until_quiet,
 };
+use std::assert_matches;
 use std::collections::BTreeSet;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -26,7 +27,7 @@ fn node_of(hint: &UiText) -> NodeId {
 /// Checks that a request goes to this node and is not rejected.
 fn send_request(app: &mut App, node: NodeId) {
     press(app, "c enter");
-    assert!(matches!(last_event(app), Event::Request(to, _) if to == node), "{}", last_event(app));
+    assert_matches!(last_event(app), Event::Request(to, _) if to == node, "{}", last_event(app));
     let (_, request) = lab(app).facts.clients.newest_first().next().unwrap();
     assert!(!matches!(request.status, synod::model::RequestStatus::Refused(_)), "{request:?}");
 }
@@ -77,7 +78,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "partition" => {
             press(app, "x enter");
-            assert!(matches!(last_event(app), Event::Partition(_) | Event::Heal(None)));
+            assert_matches!(last_event(app), Event::Partition(_) | Event::Heal(None));
         }
         "replay" | "replay-next" | "replay-later" | "stepped-back" | "stepped-back-later" => {
             press(app, "→");
@@ -86,7 +87,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "replay-or-skip" => {
             press(app, "enter");
-            assert!(matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..)));
+            assert_matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..));
             assert_eq!(lab(app).session.history().branches().len(), branches + 1);
         }
         "late-promise" => {

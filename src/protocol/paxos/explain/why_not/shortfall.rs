@@ -65,7 +65,7 @@ impl BallotObstacles {
     ) -> BallotObstacles {
         let acceptances = acceptances_by_ballot(ballots, value);
         let in_this_ballot = acceptances.iter().find(|(accepted_ballot, _)| *accepted_ballot == ballot);
-        let voters = in_this_ballot.map(|(_, voters)| *voters).unwrap_or_default();
+        let voters = in_this_ballot.map_or_default(|(_, voters)| *voters);
 
         let mut shortfall = BallotObstacles::default();
         let proposed = ProposedValue { value: value.clone().into(), slot };

@@ -107,7 +107,7 @@ fn slot_heading(slot: u64) -> UiText {
 }
 
 fn proposal_tile(ballot: Option<Ballot>, value: &Datum) -> Tile {
-    let prefix = ballot.map(|ballot| ballot.to_string()).unwrap_or_default();
+    let prefix = ballot.map_or_default(|ballot| ballot.to_string());
     uncommitted_tile(prefix, Some(&label(value)), ballot.map_or(NO_HUE, Ballot::hue))
 }
 

@@ -150,7 +150,7 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
     // A command is also found by the other names of its verb.
     if let Some(line) = line(item) {
         let (verb, arguments) = line.split_once(' ').unwrap_or((line, ""));
-        let names = parse::canonical_verb(verb).map(parse::verb_names).unwrap_or_default();
+        let names = parse::canonical_verb(verb).map_or_default(parse::verb_names);
         let aliases = names.iter().filter(|name| **name != verb);
         document.extend(aliases.map(|alias| (Role::Name, format!("{alias} {arguments}"))));
     }

@@ -47,7 +47,7 @@ const INDENT: &str = "  ";
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let listing = cx.lab.listing();
     let theme = cx.theme;
-    let step = entries::step_label(&listing, cx).map(|step| format!(" {step} ")).unwrap_or_default();
+    let step = entries::step_label(&listing, cx).map_or_default(|step| format!(" {step} "));
     let title_room = usize::from(title_row(area, painter.buffer.area).width).saturating_sub(width(&step) + 1);
     let title = cut(&theme.spell_arrows(&entries::title(&listing, cx)), title_room, theme.glyphs.more);
 

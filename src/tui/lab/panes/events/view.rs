@@ -65,7 +65,7 @@ pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
 
 /// Says which timer fires next, and when.
 pub(crate) fn timer_text(cx: Context<'_>, target: Target) -> String {
-    describe_timer(cx.lab, target).map_or(String::new(), |text| cx.catalog.format(&text))
+    describe_timer(cx.lab, target).map_or_default(|text| cx.catalog.format(&text))
 }
 
 pub(crate) fn describe_timer(lab: &Lab, target: Target) -> Option<UiText> {

@@ -30,9 +30,9 @@ impl Cells {
         Cells {
             name: field.name.clone(),
             value: writer.value(&field.value),
-            own: comparison.map(|comparison| writer.variable(&comparison.own)).unwrap_or_default(),
+            own: comparison.map_or_default(|comparison| writer.variable(&comparison.own)),
             mark: result.map_or(Mark::Neutral, |(mark, _)| *mark),
-            relation: result.map(|(_, relation)| writer.catalog.format(relation)).unwrap_or_default(),
+            relation: result.map_or_default(|(_, relation)| writer.catalog.format(relation)),
         }
     }
 }
