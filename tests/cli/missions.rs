@@ -149,7 +149,7 @@ fn plain_text_names_the_other_ending_and_one_of_two_messages_on_a_route() {
     let out = play("raft-figure-8", "mid-write", "timeout n3\ntimeout n2\nhint\n");
     assert!(out.contains("For the other ending: Your next move could be to make n2 time out."), "{out}");
 
-    let out = play("paxos-four-messages", "overtake", "timeout n5\nhint\nhint\nhint\n");
+    let out = play("paxos-four-messages", "overtake", "timeout n5\nhint\nhint\n");
     let (_, hint) = out.split_once("Your next move could be to deliver “Prepare(2.n5)”").unwrap();
     let command = hint.split('`').nth(1).unwrap();
     let out = play("paxos-four-messages", "overtake", &format!("timeout n5\n{command}\n"));
@@ -172,6 +172,39 @@ fn plain_text_says_that_a_played_ending_earns_no_credit_and_starts_afresh() {
         (_, rest) = rest.split_once(text).unwrap_or_else(|| panic!("no {text:?} in its place:\n{out}"));
     }
     assert!(!play("").contains("resumes"));
+}
+
+#[test]
+fn plain_text_gives_a_later_hint_of_a_built_in_lesson_only_before_the_first_move() {
+    const LATER: &str = "Deliver n1’s RequestVote to n3.";
+    let play = |input| Place::new().fed(&["learn", "--plain", "quorum", "--task", "witness"], input).good();
+    assert!(play("hint\nhint\n").contains(LATER));
+
+    let out = play("deliver n1>n3\nhint\nhint\n");
+    assert!(
+        out.contains("reaches it first") && out.contains("Your next move") && !out.contains(LATER),
+        "{out}"
+    );
+
+    let before_third_goal = "isolate n1\nrequest n1 mine=1\n";
+    let out = play_both_sides(&Place::new(), &format!("{before_third_goal}hint\nhint\n"));
+    assert!(out.contains("until the majority has a leader"), "{out}");
+    let out = play_both_sides(&Place::new(), &format!("{before_third_goal}timeout n3\nhint\nhint\n"));
+    assert!(out.contains("Your next move") && !out.contains("until the majority has a leader"), "{out}");
+}
+
+#[test]
+fn plain_text_counts_each_hint_once_even_if_the_learner_leaves_at_once() {
+    // A hint with a key that is no whole command gets a move in its place.
+    let with_key = example().replace("Choose a partition that", "{{ key('links') }} offers a partition that");
+    for lesson in [example(), with_key] {
+        let place = Place::new();
+        place.write("own.toml", lesson);
+        for (input, count) in [("hint\nisolate n1\nhint\nquit\n", 2), ("hint\nhint\n", 4)] {
+            place.fed(&["learn", "--plain", "own.toml"], input).good();
+            assert!(place.synod(&["progress"]).good().contains(&format!("{count} hints used")), "{input}");
+        }
+    }
 }
 
 #[test]

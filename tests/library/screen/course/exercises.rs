@@ -48,6 +48,8 @@ fn solve_and_rewind(state: &mut State) {
     let runner = &page(state).runner;
     let solution: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
     let mut hints = runner.every_hint();
+    // The later hints are for the start.
+    hints.truncate(1);
     let start = page(state).diagram.clone();
     let count_and_par = Vec::from_iter(runner.event_score().map(|text| state.catalog().format(&text)));
     screen(state, NORMAL);

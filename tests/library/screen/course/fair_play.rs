@@ -95,6 +95,11 @@ fn play_exercise(player: &mut Player, random: &mut Rng) {
             stray_move(player, random);
         }
     }
+
+    // After a loss, `u` takes back whole keys. Otherwise `←` goes back to just before the move that is blamed.
+    if random.below(2) == 0 {
+        player.undo_loss();
+    }
     player.finish_exercise();
 }
 

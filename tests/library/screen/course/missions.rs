@@ -103,8 +103,8 @@ fn advice_for_the_free_lab_does_not_hide_the_goal() {
 #[test]
 fn hints_are_about_the_current_goal_and_then_the_page_shows_the_solution() {
     let mut app = open("mid-write", Language::En);
-    assert_shows(&mut app, "H", "Hint: Select n1");
-    assert_shows(&mut app, "k H", "Hint: Press → until");
+    assert_shows(&mut app, "H", "Hint: A leader confirms");
+    assert_shows(&mut app, "k H", "Hint: The new leader must");
     assert_shows(&mut app, "H H", "Looking for a way");
 
     press(&mut app, "esc H enter");

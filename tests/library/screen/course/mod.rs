@@ -29,6 +29,7 @@ mod solution_offer;
 mod stated_causes;
 pub mod true_labels;
 mod verdicts;
+mod written_hints;
 
 /// The number of stored first answers that are wrong, including guesses.
 fn wrong_answer_count(progress: &synod::teaching::progress::record::Progress) -> usize {

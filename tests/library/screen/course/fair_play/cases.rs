@@ -75,14 +75,6 @@ fn a_timeout_that_names_a_leader_needs_no_typing_and_loses_nothing() {
 }
 
 #[test]
-fn a_written_hint_names_the_start_while_the_run_is_past_it() {
-    let mut player = after("one-decides/thief", "space H H");
-    assert!(player.shows("(Written for the starting position.) Kill"), "{}", player.screen);
-    player.press("u k");
-    assert!(player.shows("Kill n1") && !player.says("way.hint-for-start"), "{}", player.screen);
-}
-
-#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_learner_who_follows_a_hint_in_another_way_is_not_told_to_go_back() {
     for (place, keys) in [("golf-figure-8/goal", "→ H t → →"), ("one-decides/cable", "3 t → → x h")]
@@ -97,10 +89,10 @@ fn a_learner_who_follows_a_hint_in_another_way_is_not_told_to_go_back() {
 
 #[test]
 fn obeying_the_hint_gets_the_reported_name_chosen() {
-    let mut player = after("paxos-adopt/half-accepted", "space space k d d 5 c enter → h h");
+    let mut player = after("paxos-adopt/half-accepted", "space space k h h");
     assert!(player.shows("deliver the Promise that reports Momo first"), "{}", player.screen);
 
-    player.press("↓ ↓ space →*3");
+    player.press("d d 5 c enter → ↓ ↓ space →*3");
     assert!(player.says("mission.one-ending") && player.shows("Momo is chosen"), "{}", player.screen);
 }
 
@@ -110,7 +102,7 @@ fn the_written_hints_for_a_second_ending_wait_until_the_learner_has_rewound() {
     assert!(player.says("mission.one-ending") && player.says("mission.searching"), "{}", player.screen);
 
     player.press("R H");
-    assert!(player.shows("Hint: A node without the entry must get elected."), "{}", player.screen);
+    assert!(player.shows("Hint: The $50 is lost only if a node without it"), "{}", player.screen);
     player.press("H");
     assert!(player.shows("drop both messages"), "{}", player.screen);
     assert_fair(&player);
@@ -233,11 +225,10 @@ fn a_goal_that_does_not_count_says_why() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_last_hint_of_figure_8_can_be_followed_from_a_near_win() {
-    for (language, hint) in [(Language::En, "Once n3 has your $50"), (Language::Zh, "等 n3 有了你的 50 元")]
-    {
+    for language in Language::all() {
         let mut player = after_in(language, "raft-figure-8/goal", "1 t →*5 2 r t → → H H");
-        assert!(player.shows(hint), "{}", player.screen);
-        player.press("2 t → →");
+        assert!(player.says("way.time-out"), "{}", player.screen);
+        player.press("t → →");
         assert!(player.page().is_reached(), "{}", player.screen);
     }
 }
@@ -334,7 +325,7 @@ fn the_footer_offers_to_rewind_a_mission_only_after_its_start() {
 
 #[test]
 fn a_hint_names_a_move_that_wins_at_once() {
-    let mut player = after("one-decides/cable", "1 x H H H");
+    let mut player = after("one-decides/cable", "1 x H H");
     assert!(player.says("way.time-out"), "{}", player.screen);
     player.press("t");
     assert!(player.page().is_reached(), "{}", player.screen);
@@ -343,7 +334,7 @@ fn a_hint_names_a_move_that_wins_at_once() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_hint_delivers_a_message_that_a_later_ballot_makes_needless() {
-    let mut player = after("paxos-four-messages/overtake", "space H H H → → H t");
+    let mut player = after("paxos-four-messages/overtake", "space H H → → H t");
     let mut hints = String::new();
     while !player.page().is_reached() {
         player.press("H");
@@ -357,7 +348,7 @@ fn no_hint_delivers_a_message_that_a_later_ballot_makes_needless() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_move_is_blamed_after_which_a_hint_has_shown_a_way() {
-    let mut player = after("paxos-four-messages/overtake", "space H H H → → H");
+    let mut player = after("paxos-four-messages/overtake", "space H H → → H");
     assert!(player.says("way.time-out"), "{}", player.screen);
     let hinted = player.moves();
     player.press("→");

@@ -39,12 +39,17 @@ pub fn check_written(player: &mut Player) {
     player.require(Rule::WrittenHint, has_failed || !goes_back, "there is no need to go back");
 
     let is_exercise = player.page().awaits_action();
-    let is_under_way = is_exercise && player.page().has_acted() && !has_failed;
     let is_for_start = player.says("way.hint-for-start");
-    player.require(Rule::WrittenHint, is_under_way || !is_for_start, "the hint needs no label");
+    player.require(Rule::WrittenHint, has_failed || !is_for_start, "the hint needs no label");
 
-    if is_exercise && hint(player).is_some() {
-        player.require(Rule::WrittenHint, goes_back || !has_failed, "the run has passed the hint");
+    let Some(hint) = hint(player).filter(|_| is_exercise) else { return };
+    let written = player.page().runner.every_hint();
+    let is_later = written.iter().skip(1).any(|later| hint.ends_with(&plain(later).concat()));
+    if has_failed {
+        let has_label = if is_later { is_for_start } else { goes_back };
+        player.require(Rule::WrittenHint, has_label, "the run has passed the hint");
+    } else if player.page().has_acted() {
+        player.require(Rule::WrittenHint, !is_later, "the learner has left the author's start");
     }
 }
 
@@ -54,7 +59,7 @@ pub fn follow(player: &mut Player) {
     if player.page().awaits_action() && player.says("way.next") {
         player.press("u");
     }
-    if !player.page().has_acted() {
+    if !player.page().has_acted() && (!player.has_moved || player.says("way.next")) {
         let first = player.page().runner.task().commands().next().unwrap().command.to_string();
         player.outcome.has_followed_hints = true;
         type_command(player, &first);

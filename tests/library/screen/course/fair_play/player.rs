@@ -31,6 +31,8 @@ pub struct Player {
     pub state: State,
     pub screen: String,
     pub outcome: Outcome,
+    /// Whether the learner has made a move, even one that is undone.
+    pub has_moved: bool,
     pressed: Vec<String>,
 }
 
@@ -56,7 +58,8 @@ impl Player {
         let place = format!("{id}/{}", page(&state).runner.task().id.get_ref());
         let outcome = Outcome { place, ..Outcome::default() };
 
-        let mut player = Player { state, screen: String::new(), outcome, pressed: Vec::new() };
+        let mut player =
+            Player { state, screen: String::new(), outcome, has_moved: false, pressed: Vec::new() };
         player.look();
         player
     }
@@ -138,6 +141,7 @@ impl Player {
         while self.page().awaits_action() && wake_in(self.page()).is_some() {
             update::tick(&mut self.state, Duration::ZERO);
         }
+        self.has_moved |= self.page().has_acted();
         self.screen = screen(&mut self.state, NORMAL).join("\n");
         for (name, check) in true_labels::CHECKS {
             if let Some(fault) = check(&self.state, &self.screen) {
@@ -158,7 +162,20 @@ impl Player {
 
         if self.page().is_reached() {
             self.outcome.is_won = true;
+            let runner = &self.page().runner;
+            let has_credit =
+                runner.record().others.contains_key(&format!("exercise-{}", runner.task().id.get_ref()));
+            self.require(Rule::ComputedHint, has_credit, "the win earns no credit");
             self.read_on();
+        }
+    }
+
+    /// Presses the key that the notice of a loss names.
+    pub fn undo_loss(&mut self) {
+        if self.is_lost() {
+            self.outcome.has_lost = true;
+            self.press("u");
+            self.require(Rule::Blame, !self.is_lost(), "the exercise is still lost");
         }
     }
 

@@ -8,10 +8,10 @@ pub enum Rule {
     Broadcast,
     /// A key that the footer or the help offers works, and does what its label says.
     Key,
-    /// A computed hint works now, and such hints lead to a win.
+    /// A computed hint works now, and such hints lead to a win with credit.
     ComputedHint,
-    /// A written hint says to go back first exactly if the exercise is lost or the goal is missed. Only an open exercise in
-    /// which the learner has moved says that a hint is written for its start.
+    /// A first hint says to go back exactly if the exercise is lost. After a move, a later one is shown only in a lost
+    /// exercise, and says that it is written for the start. A missed goal has no written hint.
     WrittenHint,
     /// The selected message is on the screen, `↓` reaches every other, and a blocked one is the default only if all are.
     Selection,

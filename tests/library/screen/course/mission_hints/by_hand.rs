@@ -110,6 +110,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
             return moves;
         }
         let goal = lab(app).mode.mission().unwrap().line.clone();
+        let must_go_back = stage(app) != Stage::Open;
         let Some(offer) = ask(app) else {
             assert!(matches!(lab(app).notice, Some(Notice::GoalHint(_))), "{place}\n{}", screen(app, NORMAL));
             assert!(!offered_goals.contains(&goal), "{place}: a written hint after an offer");
@@ -123,6 +124,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
             continue;
         }
 
+        assert!(!must_go_back, "{place}: a move is offered above “{goal}”");
         offered_goals.insert(goal);
         let (seen, before) = (screen(app, NORMAL), lab(app).facts.clone());
         press_named_keys(app, &seen, patience);
@@ -165,6 +167,11 @@ fn win_from_stray_position(task: &str, seed: u64) {
         }
         if random.below(2) == 0 {
             press_without_frames(&mut app, "L");
+        }
+
+        if stage(&app) == Stage::Missed && random.below(2) == 0 {
+            keys += ", and u";
+            press_without_frames(&mut app, "u");
         }
 
         let place = format!("{task}, seed {seed}: {keys}");
@@ -267,7 +274,7 @@ fn after_an_offer_the_written_hints_of_its_goal_wait_for_a_rewind() {
     ask_for_offer(&mut app);
     assert_shows(&mut app, "k H", "send n4 the request");
     assert_shows(&mut app, "5 k H", "Looking for a way");
-    assert_shows(&mut app, "R 3 k H", "Hint: Ask n4");
+    assert_shows(&mut app, "R 3 k H", "Hint: A proposer that is asked");
 }
 
 #[test]

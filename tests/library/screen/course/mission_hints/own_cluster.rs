@@ -81,11 +81,12 @@ fn a_way_with_other_nodes_kills_no_bystander() {
 }
 
 #[test]
-fn the_keys_of_the_duels_hint_work_after_the_first_proposal() {
-    for (language, first_key) in [(Language::En, "Hint: Press R"), (Language::Zh, "先按 R")] {
+fn the_keys_of_the_duels_hint_work_after_a_rewind() {
+    for (language, beginning) in [(Language::En, "Hint: At the start, ask n3"), (Language::Zh, "在起点让 n3")]
+    {
         let mut app = open("duel", language);
-        assert_shows(&mut app, "→*4 u H H", first_key);
-        press(&mut app, "R 3 c enter → →");
+        assert_shows(&mut app, "→*4 u H R H", beginning);
+        press(&mut app, "3 c enter → →");
         assert!(app.screens.lesson().unwrap().runner.conditions()[0].1, "{}", screen(&mut app, NORMAL));
     }
 }
