@@ -324,6 +324,7 @@ impl PlainLesson {
                 }
                 command => self.report_moves(|runner| runner.act(command, &mut |_| {})),
             }
+            self.save_progress();
         }
         Ok(Flow::NextPage)
     }

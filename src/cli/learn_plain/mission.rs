@@ -36,7 +36,9 @@ impl PlainLesson {
                 "hint" if self.runner.has_hint() => has_moved |= self.print_written_hint(),
                 "hint" => {
                     let has_suggested = take(&mut has_moved) && self.suggest_move();
-                    if !has_suggested && self.give_hint() == Hint::ShowsSolution {
+                    if has_suggested {
+                        self.runner.count_hint();
+                    } else if self.give_hint() == Hint::ShowsSolution {
                         break;
                     }
                 }
@@ -46,6 +48,7 @@ impl PlainLesson {
                     has_moved |= self.moment() != before;
                 }
             }
+            self.save_progress();
         }
         Ok(Flow::NextPage)
     }
@@ -99,7 +102,7 @@ impl PlainLesson {
                 UiText::plain("mission.back-plain").with("count", steps)
             }
         };
-        self.runner.count_offer(&suggestion);
+        self.runner.note_offer(&suggestion);
         self.out.line(self.runner.offer_text(&text));
         true
     }
@@ -124,7 +127,6 @@ impl PlainLesson {
             self.runner.learner_run().is_some_and(|turn| self.runner.starts_afresh(&turn.run));
         self.runner.rewind_mission(starts_afresh);
         if starts_afresh {
-            self.save_progress();
             self.print_message(&self.runner.fresh_start_notice());
         }
     }
@@ -155,7 +157,6 @@ impl PlainLesson {
             self.runner.conditions().into_iter().zip(goals_before).enumerate()
         {
             if is_reached && !was_reached {
-                self.save_progress();
                 self.print_message(&UiText::plain("mission.reached").with("number", index + 1));
             }
         }

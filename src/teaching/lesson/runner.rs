@@ -117,6 +117,8 @@ struct TaskProgress {
     turn: Option<LearnerRun>,
     /// Whether the exercise can still be solved, and how. It is created after the first move.
     guidance: Option<guidance::Guidance>,
+    /// How many written hints of the exercise were shown.
+    shown_hints: usize,
     /// The moves of the exercise that were played as [`phases`], by their indexes.
     phases: Vec<Range<u64>>,
     /// Whether the learner has asked to see the solution of the exercise.

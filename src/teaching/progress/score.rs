@@ -23,6 +23,10 @@ impl LessonRecord {
                 self.others.insert(key.clone(), value.clone());
             }
         }
+        for (task, count) in &attempt.hints {
+            let seen = self.hints.entry(task.clone()).or_default();
+            *seen = (*count).max(*seen);
+        }
         for (task, answer) in &attempt.answers {
             self.add_answer(task, answer);
         }

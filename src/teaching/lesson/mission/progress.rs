@@ -53,6 +53,9 @@ pub(crate) struct MissionProgress {
 struct Stretch {
     goal: usize,
     first_step: u64,
+    /// The step after which the learner's moves are for this goal. The key that reached the previous goal may have taken
+    /// several steps beyond `first_step`.
+    entry_step: u64,
     reach: ExprMemory,
     misses: Vec<ExprMemory>,
 }
@@ -62,6 +65,7 @@ impl Stretch {
         let mut stretch = Stretch {
             goal: index,
             first_step: before.step,
+            entry_step: before.step,
             reach: ExprMemory::begin(&reach.compiled, before),
             misses: goal.misses.iter().map(|miss| ExprMemory::begin(&miss.when.compiled, before)).collect(),
         };
@@ -82,6 +86,7 @@ impl Stretch {
     }
 
     fn go_back(&mut self, step: u64) {
+        self.entry_step = self.entry_step.min(step);
         self.reach.go_back(step);
         for past in &mut self.misses {
             past.go_back(step);
@@ -181,6 +186,11 @@ impl MissionProgress {
         self.early_stretch.as_ref().filter(|_| self.is_diverted).map_or(self.reached, |stretch| stretch.goal)
     }
 
+    /// Whether the path up to this step has a move that the learner made while working on the current goal.
+    pub fn has_moved_in_goal(&self, step: u64) -> bool {
+        self.is_diverted || self.stretches.last().is_some_and(|stretch| step > stretch.entry_step)
+    }
+
     /// Whether the path has reached one ending. That it misses the other one is then no mistake.
     pub fn is_past_ending(&self) -> bool {
         self.ending_step.is_some()
@@ -233,6 +243,7 @@ impl MissionProgress {
         let earlier_endings = self.endings();
         let (fork, _) = history.path_between(self.followed, cursor);
         self.go_back(history.depth(fork));
+        let reached_at_fork = self.reached;
 
         let mut reader = None;
         self.check_up_to(history.depth(cursor), conditions, |step| {
@@ -245,6 +256,13 @@ impl MissionProgress {
             reader.cluster().facts()
         });
         self.followed = cursor;
+
+        if self.reached > reached_at_fork
+            && let Some(stretch) = self.stretches.last_mut()
+            && !self.mission.goals[stretch.goal].keeps_earlier
+        {
+            stretch.entry_step = history.depth(cursor);
+        }
 
         for ending in self.endings().into_iter().filter(|ending| !earlier_endings.contains(ending)) {
             if self.has_played_move(run) {

@@ -2,8 +2,8 @@
 //!
 //! The author gives one [`Solution`] for each ending. The search tries their suffixes, with the author's nodes and then
 //! with the learner's in the same roles, and skips the commands that are impossible. It begins in the learner's state,
-//! and then goes back through their run phase by phase. The limits count events, not time, so the result is the same on
-//! every machine.
+//! and then goes back through their run phase by phase. While the goal is missed, the learner has been told to go back, so
+//! their state comes last. The limits count events, not time, so the result is the same on every machine.
 //!
 //! A way for the goal on the screen is preferred to one for the other ending. Finally, the way loses the restarts,
 //! requests and timeouts that it can do without.
@@ -159,14 +159,18 @@ pub(crate) fn find(
     let earlier = phase_starts(history, progress.start);
     let start = Position::new(progress.start, new_run.cluster().fork());
     let solutions = Solution::all_of(&lesson.tasks[task], new_run);
+    let is_missed = progress.miss(&run.facts()).is_some();
     let progress = progress.clone();
 
     async move {
         let conditions = &lesson.tasks[task].expect;
         let mut search = Search::new(conditions, progress, &solutions);
-        let way = match search.try_present(&present).await {
-            Some(way) => search.prefer_shown_goal(&present, way).await,
-            None => search.go_back(&earlier, &start).await?,
+        let way = if is_missed && let Some(way) = search.go_back(&earlier, &start).await {
+            way
+        } else if let Some(way) = search.try_present(&present).await {
+            search.prefer_shown_goal(&present, way).await
+        } else {
+            search.go_back(&earlier, &start).await?
         };
 
         let from = [&present, &start].into_iter().chain(&earlier).find(|from| from.moment == way.from)?;

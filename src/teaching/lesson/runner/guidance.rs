@@ -39,7 +39,7 @@ pub(super) struct Guidance {
     search: Option<Background<Option<Assessment>>>,
     /// Whether the learner has asked for a hint since the last move.
     wants_hint: bool,
-    /// Whether the learner has ever asked for the next move.
+    /// Whether the learner has asked for the next move since the last written hint.
     has_asked: bool,
     /// Whether a hint has shown a way with other keys than the task's, since the learner was last at the start. Such ways
     /// then count as offered, so that no blame contradicts the hint.
@@ -187,6 +187,7 @@ impl Runner {
         guidance.take_result(assessment);
         let wait = false;
         self.locate_loss(wait);
+        self.count_hinted_move();
         true
     }
 
@@ -256,10 +257,11 @@ impl Runner {
         self.progress().guidance.as_ref().is_some_and(|guidance| !guidance.can_follow_author)
     }
 
-    /// Whether the learner can ask for the next move: they have moved, have not asked since, and have not lost.
+    /// Whether the learner can ask for the next move: they have moved, even if they have since gone back to the start, have
+    /// not asked since, and have not lost.
     pub(super) fn offers_next_move(&self) -> bool {
         let guidance = self.progress().guidance.as_ref();
-        self.is_guided() && guidance.is_some_and(|guidance| !guidance.wants_hint) && self.loss().is_none()
+        guidance.is_some_and(|guidance| !guidance.wants_hint) && self.loss().is_none()
     }
 
     /// Whether the learner has made moves that a hint can start from.
@@ -268,9 +270,29 @@ impl Runner {
     }
 
     pub(super) fn ask_for_next_move(&mut self) {
+        let Some(guidance) = &mut self.progress_mut().guidance else { return };
+        guidance.wants_hint = true;
+        guidance.has_asked = true;
+
+        // The last run that was found begins with the moves that the learner has taken back.
+        if guidance.assessed_moves.is_empty() {
+            guidance.known_solution = guidance.exercise.solution.clone();
+            guidance.offered_solution = guidance.exercise.solution.clone();
+        }
+        self.count_hinted_move();
+    }
+
+    /// Counts the hint that the learner has asked for, unless its search is still running or has found no move.
+    fn count_hinted_move(&mut self) {
+        if self.hinted_move().is_some() {
+            self.count_hint();
+        }
+    }
+
+    /// Lets the page show a written hint again.
+    pub(super) fn forget_hinted_moves(&mut self) {
         if let Some(guidance) = &mut self.progress_mut().guidance {
-            guidance.wants_hint = true;
-            guidance.has_asked = true;
+            guidance.has_asked = false;
         }
     }
 

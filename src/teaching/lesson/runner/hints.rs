@@ -1,10 +1,11 @@
 //! The hints of an exercise, and its solution.
 //!
-//! The author's hints come first, one after another. They describe the author's solution, and say so once that no longer
-//! wins. Only after a loss do they say to go back. A learner who has moved, and has not lost, then gets the next move
-//! from their own state, which [`guidance`](super::guidance) finds. When no hint is left, the solution is shown.
+//! The [written hints that fit](Runner::fitting_hints) come first, one after another. A learner who has moved, and has not
+//! lost, then gets the next move from their own state, which [`guidance`](super::guidance) finds. When no hint is left,
+//! the solution is shown.
 
 use super::{Page, Runner};
+use crate::teaching::lesson::library::is_built_in;
 use crate::teaching::lesson::markup::{Block, Span, paragraph};
 
 impl Runner {
@@ -14,19 +15,41 @@ impl Runner {
         if !self.can_give_hint() {
             return self.show_solution();
         }
+
         if self.is_mission() {
             self.ask_for_goal_hint();
-            return true;
-        }
-
-        if self.has_written_hint() {
-            self.set_hints_seen(self.hints_seen() + 1);
+        } else if self.has_written_hint() {
+            self.progress_mut().shown_hints += 1;
+            self.forget_hinted_moves();
+            self.count_hint();
         } else {
             self.ask_for_next_move();
-            // The record must show that a hint was used, even if the author wrote none.
-            self.set_hints_seen(self.hints_seen().max(1));
         }
         true
+    }
+
+    /// Records that the learner has been shown a hint: a written one, or one from a search.
+    pub(crate) fn count_hint(&mut self) {
+        let task_id = self.task().id.get_ref().clone();
+        let count = self.record.hints.entry(task_id).or_default();
+        *count = count.saturating_add(1);
+    }
+
+    /// The written hints of an exercise or a goal that may be shown now.
+    ///
+    /// In a built-in lesson, the first hint is an idea that is true in every position. The later ones describe the author's
+    /// moves, so a search takes their place once the learner has moved, unless it has no move. Other authors have not
+    /// promised such a first hint, and keep all of theirs.
+    pub(super) fn fitting_hints(&self, mut hints: Vec<Vec<Block>>, prefers_search: bool) -> Vec<Vec<Block>> {
+        if prefers_search && is_built_in(&self.lesson.file) {
+            hints.truncate(1);
+        }
+        hints
+    }
+
+    fn fitting_exercise_hints(&self) -> Vec<Vec<Block>> {
+        let prefers_search = self.move_count() > 0 && self.lost_moves().is_none();
+        self.fitting_hints(self.every_hint(), prefers_search)
     }
 
     /// Whether [`Runner::hint`] gives a hint. A learner who has solved a scored goal gets the best solution instead.
@@ -43,8 +66,7 @@ impl Runner {
     }
 
     fn has_written_hint(&self) -> bool {
-        let hint_count = self.task().hints.get(self.language).map_or(0, Vec::len);
-        self.hints_seen() < hint_count
+        self.progress().shown_hints < self.fitting_exercise_hints().len()
     }
 
     pub(crate) fn can_show_solution(&self) -> bool {
@@ -85,14 +107,23 @@ impl Runner {
             return None;
         }
 
-        let hint = self.every_hint().into_iter().take(self.hints_seen()).next_back()?;
-        Some(if self.lost_moves().is_some() {
-            self.with_preface("way.hint-passed", hint)
-        } else if self.has_left_authors_solution() {
-            self.with_preface("way.hint-for-start", hint)
-        } else {
-            hint
+        let index = self.progress().shown_hints.min(self.every_hint().len()).checked_sub(1)?;
+        let hint = self.fitting_exercise_hints().into_iter().nth(index)?;
+        Some(match self.preface_key(index) {
+            Some(key) => self.with_preface(key, hint),
+            None => hint,
         })
+    }
+
+    /// The catalog key of the warning that the written hint with this index needs in the learner's state.
+    fn preface_key(&self, index: usize) -> Option<&'static str> {
+        let is_lost = self.lost_moves().is_some();
+        let is_for_start = if is_built_in(&self.lesson.file) {
+            is_lost && index > 0
+        } else {
+            !is_lost && self.has_left_authors_solution()
+        };
+        if is_for_start { Some("way.hint-for-start") } else { is_lost.then_some("way.hint-passed") }
     }
 
     fn with_preface(&self, key: &str, mut hint: Vec<Block>) -> Vec<Block> {
@@ -102,15 +133,5 @@ impl Runner {
             first.spans.insert(0, Span::plain(format!("{}{space}", catalog.get(key))));
         }
         hint
-    }
-
-    /// The number of hints seen in this task.
-    fn hints_seen(&self) -> usize {
-        self.record.hints.get(self.task().id.get_ref()).copied().unwrap_or_default()
-    }
-
-    pub(super) fn set_hints_seen(&mut self, count: usize) {
-        let task_id = self.task().id.get_ref().clone();
-        self.record.hints.insert(task_id, count);
     }
 }

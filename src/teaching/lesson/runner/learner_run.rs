@@ -11,6 +11,7 @@ use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::playthrough::TaskAttempt;
 use crate::teaching::lesson::{format::Goal, markup::Block, record::LessonRecord};
 use std::cmp::Ordering;
+use std::mem::take;
 use std::sync::Arc;
 
 /// A run that begins at the lesson's current state, and belongs to the learner.
@@ -115,8 +116,12 @@ impl Runner {
 
     /// Gives the learner a new run from the start of the exercise. The hints that were seen and the best score stay.
     pub(crate) fn start_over(&mut self) {
-        *self.progress_mut() = TaskProgress::default();
+        let TaskProgress { guidance, shown_hints, .. } = take(self.progress_mut());
+        *self.progress_mut() = TaskProgress { guidance, shown_hints, ..TaskProgress::default() };
         self.enter(self.task_index);
+
+        let wait = false;
+        self.assess_moves(wait);
     }
 
     /// Explains up to this many of the learner's last moves together, as the lab does.
@@ -239,11 +244,8 @@ impl Runner {
         let Some(task_id) = &record.task else { return };
         let current_task = self.lesson.task(task_id);
 
-        for task in &self.lesson.tasks {
-            let id = task.id.get_ref();
-            if let Some(hints_seen) = record.hints.get(id) {
-                self.record.hints.insert(id.clone(), *hints_seen);
-            }
+        for (task, progress) in self.lesson.tasks.iter().zip(&mut self.progress) {
+            progress.shown_hints = record.hints.get(task.id.get_ref()).copied().unwrap_or(0);
         }
 
         // Later questions are asked again, because they may only have been answered in a test.

@@ -1,6 +1,6 @@
-//! The hints of a mission. Each written hint of a goal is shown once. After those, and while the goal is missed, a hint
-//! names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a move was offered for a
-//! goal, its written hints may be outdated, and are held back until the learner rewinds.
+//! The hints of a mission. Each [written hint that fits](Runner::fitting_hints) is shown once. After those, and while the
+//! goal is missed, a hint names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a
+//! move was offered for a goal, its written hints may be outdated, and are held back until the learner rewinds.
 //!
 //! The way is kept while the learner follows it. Each move shortens it, so the hints cannot lead in a circle.
 //! The learner's run may be lent to the lab, so the methods take it as an argument.
@@ -50,13 +50,20 @@ impl Runner {
 
     /// The written hints of the current goal, unless they would mislead in this state of the run.
     fn fitting_goal_hints(&self, run: &Session) -> Vec<Vec<Block>> {
-        let needs_way =
-            self.why_missed(&run.facts()).is_some() && !self.progress().mission_hints.has_search_failed;
-        let had_offer = self.progress().mission_hints.offered.contains(&self.goal_index());
-        match self.current_goal() {
-            Some(goal) if !needs_way && !had_offer && !self.follows_way(run) => self.hints_of(goal),
-            _ => Vec::new(),
+        let (Some(goal), Some(progress)) = (self.current_goal(), self.mission_progress()) else {
+            return Vec::new();
+        };
+        let hints = &self.progress().mission_hints;
+        let facts = run.facts();
+
+        let needs_way = progress.miss(&facts).is_some() && !hints.has_search_failed;
+        let had_offer = hints.offered.contains(&self.goal_index());
+        if needs_way || had_offer || self.follows_way(run) {
+            return Vec::new();
         }
+
+        let prefers_search = progress.has_moved_in_goal(facts.step) && !hints.has_search_failed;
+        self.fitting_hints(self.hints_of(goal), prefers_search)
     }
 
     /// Whether the next hint is a written one.
@@ -154,18 +161,12 @@ impl Runner {
         }
     }
 
-    /// Counts an offer as a hint. That of a move holds back the written hints of its goal.
-    pub(crate) fn count_offer(&mut self, suggestion: &Suggestion) {
+    /// Holds back the written hints of a goal once a move is offered for it.
+    pub(crate) fn note_offer(&mut self, suggestion: &Suggestion) {
         if !matches!(suggestion, Suggestion::GoBack(_)) {
             let goal = self.goal_index();
             self.progress_mut().mission_hints.offered.insert(goal);
         }
-        self.count_hint();
-    }
-
-    fn count_hint(&mut self) {
-        let task_id = self.task().id.get_ref().clone();
-        *self.record.hints.entry(task_id).or_default() += 1;
     }
 }
 

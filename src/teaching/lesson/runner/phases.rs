@@ -77,7 +77,7 @@ impl Runner {
         self.move_count() - phase.map_or(first, |phase| phase.start)
     }
 
-    fn move_count(&self) -> u64 {
+    pub(super) fn move_count(&self) -> u64 {
         self.learner_run().map_or(0, |turn| turn.attempt.events())
     }
 }

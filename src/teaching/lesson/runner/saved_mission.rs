@@ -86,8 +86,9 @@ impl Runner {
         saved.write(&mut self.record, self.lesson.tasks[self.task_index].id.get_ref());
     }
 
-    /// Restores the missions of a record.
+    /// Restores the missions of a record, and its counts of hints, to which this visit adds.
     pub(crate) fn resume_missions(&mut self, record: &LessonRecord) {
+        self.record.hints = record.hints.clone();
         for (index, task) in self.lesson.tasks.iter().enumerate() {
             let Some(saved) = SavedMission::read(record, task.id.get_ref()) else { continue };
             self.progress[index].mission_play = saved.play;

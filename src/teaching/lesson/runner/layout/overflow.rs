@@ -87,7 +87,7 @@ fn variant_count(runner: &Runner) -> usize {
 fn select_variant(runner: &mut Runner, variant: usize) {
     let has_options = !runner.task().options.is_empty();
     runner.progress_mut().chosen = if has_options { Some(variant) } else { None };
-    runner.set_hints_seen(variant);
+    runner.progress_mut().shown_hints = variant;
 }
 
 /// The rows that the nodes of a run need: one each if a log ever has entries, and otherwise one for all of them.
