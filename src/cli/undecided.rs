@@ -43,7 +43,8 @@ impl Confirmation {
 pub struct Undecided {
     /// The likely result, as a clause without a capital or a full stop: "the history is probably linearizable".
     pub likely: UiText,
-    /// One text for each kind of doubt. It quotes the input, and says what to do if the doubt applies.
+    /// One text for each kind of doubt. It quotes the input, and says what to do if the doubt applies. What follows a
+    /// line break in it is meant to be copied, and is not wrapped.
     pub doubts: Vec<UiText>,
     /// The options that confirm all doubts together.
     pub confirmations: Vec<Confirmation>,
@@ -57,7 +58,11 @@ impl Undecided {
 
         lines.push(String::new());
         for doubt in &self.doubts {
-            let wrapped = wrap(&catalog.format(doubt), columns.saturating_sub(BULLET.len()));
+            let text = catalog.format(doubt);
+            let (prose, to_copy) = text.split_once('\n').unwrap_or((&text, ""));
+            let mut wrapped = wrap(prose, columns.saturating_sub(BULLET.len()));
+            wrapped.extend(to_copy.lines().map(String::from));
+
             for (index, line) in wrapped.iter().enumerate() {
                 let margin = if index == 0 { BULLET } else { "  " };
                 lines.push(format!("{margin}{line}"));

@@ -5,7 +5,7 @@
 
 use crate::common::random::Rng;
 use crate::common::tier::by_tier;
-use crate::history_notations::check;
+use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
 #[derive(Clone, Copy, PartialEq)]
@@ -418,7 +418,11 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
             json_objects(&rows, omits_null, random.below(2) == 0),
             name_value_lines(&rows),
         ] {
-            let output = check(text.as_bytes(), &log.options);
+            // The extra columns mean nothing, and the deletes' counts and the objects are what they seem.
+            let first = report(&text, &[&log.options, &settled[..]].concat());
+            let confirmations = first["confirm"].as_array().into_iter().flatten().filter_map(Value::as_str);
+            let accepted: Vec<&str> = confirmations.filter(|option| option.starts_with("--accept")).collect();
+            let output = check(text.as_bytes(), &[&log.options[..], &accepted].concat());
             assert_eq!(output.code, verdict, "seed {seed}\n{plain}\n{text}\n{output:?}");
 
             if log.options.is_empty() {
@@ -428,7 +432,8 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
             let message = format!("{output:?}");
             let asks =
                 matches!(output.code, Some(2 | 3)) && log.options.iter().any(|word| message.contains(word));
-            assert!(asks || output.code == verdict, "seed {seed}\n{text}\n{output:?}");
+            let doubts = output.code == Some(3) && message.contains("--accept");
+            assert!(asks || doubts || output.code == verdict, "seed {seed}\n{text}\n{output:?}");
         }
     }
 

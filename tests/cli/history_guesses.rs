@@ -119,20 +119,18 @@ fn initial_values_are_doubted_in_every_kind_of_log() {
 
     // Neither guess alone is to blame here.
     let two_guesses = "client,start,end,op,user_id,value\nA,0,1,put,x,1\nB,2,3,get,y,0";
-    assert_settled(two_guesses, &[Add("--column user_id=ignore", FAILS)]);
+    assert_settled(two_guesses, &[Add("--accept user_id", FAILS)]);
     assert_status(two_guesses, "--column user_id=key --initial 0", PASSES);
-
-    // Jepsen's registers start as nil.
-    assert_status("0 :invoke :read nil\n0 :ok :read 0", "", FAILS);
+    assert_settled("0 :invoke :read nil\n0 :ok :read 2", &both);
 }
 
 #[test]
 fn an_initial_value_may_show_only_behind_appends_or_in_a_refusal() {
     let appended = "A 0 1 append x a\nB 0 1 append x bc\nA 2 3 read x oldbca";
-    assert_settled(appended, &[Add("--initial x=old", PASSES), Add("--initial nil", FAILS)]);
+    assert_settled(appended, &[Add("--initial old", PASSES), Add("--initial nil", FAILS)]);
 
     let begins_like_an_append = "A 0 1 append x a\nA 2 3 read x abca";
-    assert_settled(begins_like_an_append, &[Add("--initial x=abc", PASSES), Add("--initial nil", FAILS)]);
+    assert_settled(begins_like_an_append, &[Add("--initial abc", PASSES), Add("--initial nil", FAILS)]);
 
     let refused = "A 0 1 cas x nil 1 fail\nA 2 3 write x 2\nB 4 5 read x 2";
     assert_settled(refused, &[Add("--initial nil", FAILS)]);
@@ -147,8 +145,6 @@ fn a_hidden_initial_value_excuses_no_other_violation() {
         // An append is lost, applied twice, or applied although it failed.
         "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x oldb",
         "A 0 1 append x a\nB 2 3 read x olda\nB 4 5 read x oldaa",
-        "A 0 1 append x a\nB 2 3 read x aa",
-        "A 0 1 append x a\nA 2 3 append x b\nB 4 5 read x abab",
         "A 0 1 append x a\nA 2 3 append x b fail\nB 4 5 read x ab",
         "A 0 1 append x a fail\nA 2 3 append x b\nB 4 5 read x ab",
         // A failed write shows behind an append.
@@ -169,9 +165,9 @@ fn advice_neither_abbreviates_nor_wraps_an_initial_value() {
     for word in ["v".repeat(128), "v".repeat(2_000), "k=v".repeat(70), "a/b".repeat(25)] {
         let value = if word.contains('=') { format!("\"{word}\"") } else { word };
         let log = format!("A 0 1 read x {value}");
-        for (language, options) in [("en", ""), ("zh", ""), ("en", "--initial nil")] {
-            let report = check(language, &log, options).out.replace('\'', "");
-            assert!(report.contains(&format!("`--initial {value}`")), "{report}");
+        for language in ["en", "zh"] {
+            let report = check(language, &log, "").out.replace('\'', "");
+            assert!(report.contains(&format!(" --initial {value}\n")), "{report}");
         }
         assert_status(&log, &format!("--initial {value}"), PASSES);
     }
@@ -188,8 +184,8 @@ fn advice_about_initial_values_can_be_typed() {
     for (log, option) in [
         ("A 0 1 read x \"k=v\"", r#""k=v""#),
         ("A 0 1 read x \"YQ==\"", r#""YQ==""#),
-        ("A 0 1 append x a\nA 2 3 read x \"k=va\"", r#"x="k=v""#),
-        ("A 0 1 append \"id=1\" a\nA 2 3 read \"id=1\" olda", r#""id=1"=old"#),
+        ("A 0 1 append x a\nA 2 3 read x \"k=va\"", r#""k=v""#),
+        ("A 0 1 append \"id=1\" a\nA 2 3 read \"id=1\" olda\nA 4 5 read y nil", r#""id=1"=old"#),
     ] {
         assert!(check("en", log, "").out.contains(&format!("'{option}'")), "{log}");
         assert_status(log, &format!("--initial {option}"), PASSES);
@@ -197,8 +193,8 @@ fn advice_about_initial_values_can_be_typed() {
 
     // A shell must not remove the quotes that make `nil` a text.
     let text_nil = "A 0 1 append x a\nA 2 3 read x nila";
-    assert!(check("en", text_nil, "").out.contains(r#"'x="nil"'"#));
-    assert_status(text_nil, r#"--initial x="nil""#, PASSES);
+    assert!(check("en", text_nil, "").out.contains(r#"'"nil"'"#));
+    assert_status(text_nil, r#"--initial "nil""#, PASSES);
 }
 
 /// Runs a correct store with one client, from keys that may already have values.
@@ -260,10 +256,10 @@ fn a_failure_is_doubted_wherever_it_is_logged() {
 }
 
 #[test]
-fn a_heading_may_name_the_key() {
+fn an_unknown_column_may_be_the_key() {
     let log = "client,start,end,op,user_id,value\nA,0,1,put,x,1\nA,2,3,put,y,2\nB,4,5,get,x,1";
-    assert_settled(log, &[Add("--column user_id=key", PASSES), Add("--column user_id=ignore", FAILS)]);
-    assert_status(&log.replace("get,x,1", "get,y,2"), "", PASSES);
+    assert_settled(log, &[Add("--column user_id=key", PASSES), Add("--accept user_id", FAILS)]);
+    assert_status(log, "--column user_id=ignore", FAILS);
     assert_status(&log.replace("put,y", "put,x"), "", FAILS);
 }
 
@@ -271,7 +267,7 @@ fn a_heading_may_name_the_key() {
 fn a_stale_read_from_an_old_leader_stays_a_violation() {
     let rows = "A,0,10,put,1,n1,1\nB,20,30,get,1,n1,1\nA,400,410,put,2,n2,2\nA,420,430,get,2,n2,2\nB,500,510,get,1,n1,1";
     let servers =
-        ["node,term", "node,member_id", "server,machineId", "host_name,entry_id"].map(|it| (it, FAILS));
+        ["node,term", "node,member_id", "server,logIndex", "host_name,commit_index"].map(|it| (it, FAILS));
     let keys = ["node,cacheKey", "node,File Name"].map(|it| (it, UNDECIDED));
     for (headings, status) in servers.into_iter().chain(keys) {
         assert_status(&format!("client,start,end,op,value,{headings}\n{rows}"), "", status);
@@ -378,7 +374,7 @@ fn the_advice_on_every_other_doubt_leads_to_a_verdict() {
         ),
         (
             format!("{HEADER},answer\nA,0,1,put,x,1,\nB,2,3,get,x,,1"),
-            vec![edit("`--column NAME=read`", "answer", "result", PASSES)],
+            vec![edit("what a read returned", "answer", "result", PASSES)],
         ),
         ("A 0 1 put x 1.0\nB 2 3 get x 1".into(), vec![edit("log them the same way", "1.0", "1", PASSES)]),
         (

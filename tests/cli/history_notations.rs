@@ -34,11 +34,11 @@ fn a_client_that_starts_when_it_ends_keeps_its_order() {
 fn initial_values_come_from_the_file_or_the_option() {
     let jepsen = "0 :invoke :read [:k nil]\n0 :ok :read [:k 0]\n1 :invoke :write [:j 0]\n1 :ok :write [:j 0]";
     let output = check(jepsen.as_bytes(), &[]);
-    assert!(output.code == Some(1) && output.out.contains("`--initial :k=0`"), "{output:?}");
+    assert!(output.code == Some(3) && output.out.contains("--initial :k=0"), "{output:?}");
     for (input, options, expected) in [
         (jepsen, &["--initial", ":k=0"][..], true),
         (jepsen, &["--initial", "0"], true),
-        (jepsen, &["--initial", ":j=0"], false),
+        (jepsen, &["--initial", ":j=0", "--initial", ":k=nil"], false),
         ("Initially, x = y = -1.\nA 0 1 read x -1\nA 2 3 read y -1", &[], true),
         ("initially x = 0\nA 0 1 read x nil", &[], false),
         ("initially x = 0\nA 0 1 read x -1", &["--initial", "-1"], true),
@@ -104,7 +104,10 @@ fn a_transaction_takes_effect_at_once() {
             "0 :invoke :txn [[:w :x 1] [:w :y 1]]\n1 :invoke :txn [[:r :x nil] [:r :y nil]]\n1 :ok :txn [[:r :x 1] [:r :y {y}]]"
         )
     };
-    assert_eq!(["1", "nil"].map(|y| report(&history(y), &[])["linearizable"].clone()), [true, false]);
+    assert_eq!(
+        ["1", "nil"].map(|y| report(&history(y), &["--initial=nil"])["linearizable"].clone()),
+        [true, false]
+    );
 }
 
 #[test]

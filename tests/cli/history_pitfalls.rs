@@ -4,7 +4,11 @@ use crate::history_notations::{check, report};
 
 /// The exit status, and the output as one line.
 fn judge(log: &str) -> (i32, String) {
-    let output = check(log.as_bytes(), &[]);
+    judge_with(log, &[])
+}
+
+fn judge_with(log: &str, options: &[&str]) -> (i32, String) {
+    let output = check(log.as_bytes(), options);
     (output.code.unwrap(), (output.out + &output.err).replace('\n', " "))
 }
 
@@ -89,7 +93,7 @@ fn other_numbers_show_that_a_duration_has_decimal_places() {
 }
 
 #[test]
-fn times_that_look_rounded_get_a_notice() {
+fn times_that_look_rounded_leave_a_pass_undecided() {
     for (column, times, is_rounded) in [
         ("end", ["1.77262E+12;1.77262E+12"; 3], true),
         ("end", ["1772620000000;1772620000000"; 3], true),
@@ -101,7 +105,11 @@ fn times_that_look_rounded_get_a_notice() {
     ] {
         let log = old_read(column, times);
         let (status, text) = judge(&log);
-        assert_eq!((status, text.contains("look rounded")), (0, is_rounded), "{times:?}: {text}");
+        assert_eq!(
+            (status, text.contains("finer clock")),
+            (if is_rounded { 3 } else { 0 }, is_rounded),
+            "{times:?}: {text}"
+        );
 
         let report: serde_json::Value =
             serde_json::from_str(&check(log.as_bytes(), &["--json"]).out).unwrap();
@@ -121,22 +129,24 @@ fn a_read_of_a_failed_write_names_it_and_passes_once_it_is_unknown() {
         "client,start,end,op,key,value,status\nA,0,1,put,y,6,fail\nB,2,3,put,x,6,fail\nC,4,5,get,x,6,ok";
 
     for (log, unknown) in [(jepsen, "info"), (table, "unknown")] {
-        let (status, text) = judge(log);
+        let (status, text) = judge_with(log, &["--initial=nil"]);
         assert!(status == 1 && text.contains("(line 3) tried to write it"), "{text}");
         assert!(text.contains("A timeout must be logged as `unknown`") && !text.contains("nobody"), "{text}");
         assert_eq!(judge(&log.replace("fail", unknown)).0, 0);
     }
 
     assert!(judge(table).1.contains("--initial 6"));
-    assert!(judge(&table.replace("put,x,6", "put,x,7")).1.contains("nobody had written"));
+    assert!(
+        judge_with(&table.replace("put,x,6", "put,x,7"), &["--initial=nil"]).1.contains("nobody had written")
+    );
 }
 
 #[test]
 fn a_failed_write_that_began_after_the_read_is_not_blamed() {
     let jepsen = "1 :invoke :read nil\n1 :ok :read 5\n2 :invoke :cas [8 5]\n2 :fail :cas [8 5]\n\
                   2 :invoke :write 5\n2 :ok :write 5";
-    let (status, text) = judge(jepsen);
-    assert!(status == 1 && text.contains("`--initial 5`") && !text.contains("tried to write"), "{text}");
+    let (status, text) = judge_with(jepsen, &["--initial=nil"]);
+    assert!(status == 1 && !text.contains("tried to write"), "{text}");
 
     for (failed, read, is_blamed) in [
         ("4.5,6", "4,4.25", false),
@@ -144,9 +154,9 @@ fn a_failed_write_that_began_after_the_read_is_not_blamed() {
         ("09:00:02,09:00:03", "09:00:00,09:00:01", false),
         ("08:59:59,09:00:03", "09:00:00,09:00:01", true),
     ] {
-        let (_, text) =
-            judge(&format!("client,start,end,op,value,status\nA,{failed},put,5,fail\nB,{read},get,5,ok"));
-        assert!(text.contains("`--initial 5`") && text.contains("tried to write") == is_blamed, "{text}");
+        let log = format!("client,start,end,op,value,status\nA,{failed},put,5,fail\nB,{read},get,5,ok");
+        let (status, text) = judge_with(&log, &["--initial=nil"]);
+        assert!(status == 1 && text.contains("tried to write") == is_blamed, "{text}");
     }
 }
 
@@ -168,7 +178,7 @@ fn python_dictionaries_are_not_json() {
 fn a_duration_may_have_hours_and_minutes() {
     let durations = ["1.204ms", "1m0.001234s", "2h3m4.5s", "1m0s", "2m", "1m500ms"];
     let rows = durations.map(|took| format!("{took},10:00:00Z,{took},put,1\n")).concat();
-    let report = report(&format!("client,start,duration,op,value\n{rows}"), &[]);
+    let report = report(&format!("client,start,duration,op,value\n{rows}"), &["--accept=coarse-times"]);
 
     let mut operations = report["order"].as_array().unwrap().clone();
     operations.sort_by_key(|operation| operation["line"].as_u64());

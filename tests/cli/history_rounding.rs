@@ -79,9 +79,9 @@ fn a_report_blames_the_violation_that_remains() {
 }
 
 #[test]
-fn a_pass_with_mostly_equal_stamps_gets_a_warning() {
+fn a_pass_with_mostly_equal_stamps_is_undecided() {
     let same_second = SHORT_CALLS.replace(".485", "").replace(".486", "");
-    assert!(output_of(&same_second, &[], PASSES).contains("The times look rounded"));
+    assert!(output_of(&same_second, &[], UNDECIDED).contains("finer clock"));
     assert!(!output_of(&stale_read("start", "10:00:00,2s", "10:00:00,1s"), &[], PASSES).contains("rounded"));
 }
 

@@ -18,7 +18,7 @@ fn ordinary_logs_need_no_option() {
         ("event-rows.csv", 0, "read door → open"),
         ("wrapped.json", 0, "read k → 1"),
         ("name-value.log", 0, "read k → 1"),
-        ("leftover-data.txt", 3, "`--initial lamp=off --initial fan=low`"),
+        ("leftover-data.txt", 3, "--initial lamp=off --initial fan=low"),
     ] {
         assert_result(&fixture(name), &[], code, message);
     }
@@ -30,10 +30,9 @@ fn an_extra_column_does_not_explain_away_a_stale_read() {
         let with_key = table(&format!("{heading},key,value"), "put,a,k,1;put,b,k,2;get,a,k,1");
         let without_key = table(&format!("{heading},value"), "put,a,1;put,b,2;get,a,1");
         for log in [&with_key, &without_key] {
-            assert_result(log, &[], 1, &format!("Ignored column: `{heading}`"));
+            assert_result(log, &["--accept", heading], 1, &format!("Ignored column: `{heading}`"));
             assert_result(log, &[&format!("--column={heading}=key")], 0, "Linearizable");
         }
-        assert_result(&without_key, &[], 1, "add `--column NAME=key`");
     }
 }
 
@@ -107,7 +106,7 @@ fn a_return_belongs_to_the_call_of_its_client_and_request() {
         ("1,a,,return,get,x,1", 2, "history:2:6: The event `return` matches no earlier"),
     ] {
         let log = format!("time,client,op_id,type,op,key,value\n{}", rows.replace(';', "\n"));
-        assert_result(&log, &[], code, message);
+        assert_result(&log, &["--initial=nil"], code, message);
     }
 }
 

@@ -238,7 +238,7 @@ fn an_end_with_a_duration_gives_the_start() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn a_step_back_on_a_twelve_hour_clock_leaves_either_verdict_undecided() {
+fn a_twelve_hour_clock_that_may_start_over_leaves_either_verdict_undecided() {
     let log = |stamp: &str, times: [&str; 4], last_read: &str| {
         let calls = ["get,nil", "put,1", "get,1", &format!("get,{last_read}")];
         let rows = times.iter().zip(calls).map(|(time, call)| format!("A,2026-03-{time},100,{call}\n"));
@@ -249,8 +249,8 @@ fn a_step_back_on_a_twelve_hour_clock_leaves_either_verdict_undecided() {
     let next_date = ["04 11:20:00", "04 11:20:01", "05 12:00:00", "05 12:05:01"];
 
     for stamp in ["start", "end"] {
-        for (times, statuses) in [(steps_back, [3, 3]), (both, [3, 3]), (next_date, [0, 3])] {
-            assert_eq!(["1", "nil"].map(|read| status(&log(stamp, times, read), &[])), statuses, "{times:?}");
+        for times in [steps_back, both, next_date] {
+            assert_eq!(["1", "nil"].map(|read| status(&log(stamp, times, read), &[])), [3, 3], "{times:?}");
         }
     }
 }

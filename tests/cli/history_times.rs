@@ -323,7 +323,7 @@ impl Case {
             (Excuse::Midnight, Clock::Wall { date: Date::Absent, hours: 24, .. }) => time == DAY,
             (Excuse::FullHour, Clock::Stopwatch(_)) => time % HOUR == 0,
             (Excuse::TwelveHours, Clock::Wall { date, hours: 12, .. }) => {
-                time == 13 * HOUR || (time == DAY && date != Date::Absent && self.durations.is_some())
+                time == 13 * HOUR || (time == DAY && date != Date::Absent)
             }
             (Excuse::UnknownUnit, Clock::Whole { is_unix: true, unit: "ms", .. }) => {
                 self.durations.is_some_and(|it| {
@@ -356,7 +356,7 @@ impl Case {
         let is_right = match output.code {
             Some(2) => Excuse::REFUSALS.into_iter().any(|excuse| self.has(excuse) && names(excuse)),
             Some(3) if self.has(Excuse::UnknownUnit) => names(Excuse::UnknownUnit),
-            Some(0 | 3) if self.has(Excuse::TwelveHours) => names(Excuse::TwelveHours),
+            Some(3) if self.has(Excuse::TwelveHours) => names(Excuse::TwelveHours),
             code => {
                 let is_sure = !self.has(Excuse::TwelveHours) && !names(Excuse::TwelveHours);
                 is_sure && code == Some(self.is_stale.into())
@@ -410,7 +410,7 @@ fn only_a_log_that_fits_a_twelve_hour_clock_is_in_doubt() {
         // Rows may be in any order.
         (&["11:00", "6:00"], false),
         (&["11:00", "2:00", "7:00"], false),
-        (&["2026-03-05 12:59", "2026-03-04 01:00"], false),
+        (&["2026-03-05 12:59", "2026-03-04 01:00"], true),
     ] {
         let operations = ["write x 1", "read x 1", "read y nil"];
         let rows = starts

@@ -42,7 +42,8 @@ fn an_id_pairs_rows_unless_it_only_numbers_them() {
 #[test]
 fn other_messages_are_skipped_but_damaged_operations_are_not() {
     let log = fixture("noise.log");
-    assert_verdict(&log, 1, "Skipped 2 lines");
+    assert_verdict(&log, 3, "Line 3 has text that synod does not read");
+    assert!(check(log.as_bytes(), &["--accept=unread-text"]).out.contains("Skipped 2 lines"));
     assert_eq!(report(&format!("{log}shutting down\n"), &[])["skipped_lines"], 3);
     assert_verdict(&format!("{log}client=3 sta\n"), 2, "history:5");
 }

@@ -15,6 +15,8 @@ mod examples;
 mod file_compat;
 mod grader;
 mod help;
+mod history_assumptions;
+mod history_columns;
 mod history_forms;
 mod history_guesses;
 mod history_logs;

@@ -95,6 +95,7 @@ pub const WRITTEN: &[&str] = &[
     "night",
     "saboteur",
     "linearizable",
+    "undecided",
     "input",
     "rule",
     "algorithm",

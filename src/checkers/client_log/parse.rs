@@ -5,6 +5,7 @@
 //! whose headings get their roles from [`layout`]. Then [`interpret`] makes operations of the rows.
 
 mod arguments;
+mod assumption;
 mod call;
 mod cells;
 mod columns;
@@ -14,6 +15,7 @@ mod entry;
 mod error;
 mod events;
 mod fields;
+mod harmless;
 mod hints;
 mod history;
 mod ignored;
@@ -37,6 +39,7 @@ mod table;
 mod times;
 mod twelve_hours;
 mod typed;
+mod unused;
 mod words;
 
 #[cfg(test)]
@@ -47,6 +50,7 @@ use crate::util::text::{FENCE, join};
 pub(crate) use error::ParseError;
 use input::Problem;
 
+pub(crate) use assumption::{Assumption, Excerpt};
 pub(crate) use columns::Column;
 pub(crate) use history::{
     ClientHistory, Doubt, MAX_OPERATIONS, ReadingNotes, Rounding, Status, WholeDurations,

@@ -31,7 +31,7 @@ pub(crate) enum Action {
 }
 
 /// One statement about initial values, such as `x = 0`.
-#[derive(Clone)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct InitialValue {
     /// `None` for all keys.
     pub key: Option<String>,

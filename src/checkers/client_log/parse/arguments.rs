@@ -1,6 +1,6 @@
 //! The key and the values of a record.
 //!
-//! They are taken by name, so a cell that the operation does not use has no effect, whatever it holds. Position counts
+//! They are taken by name, so a cell that the operation does [not use](super::unused) cannot shift them. Position counts
 //! only where there are no names: in a row without headings, and after a call such as `get(x)`.
 
 use super::call::{self, Argument, Call, Kind, Reply};
@@ -33,7 +33,6 @@ impl<'a, 'l> Record<'a, 'l> {
             let results = self.result_statuses(kind, written);
             if is_answered {
                 evidence.statuses.extend(results?);
-                evidence.unchecked = self.unchecked_results(kind, written, evidence);
             } else {
                 let timeouts =
                     results.into_iter().flatten().filter(|status| status.outcome == Outcome::TimedOut);
@@ -45,25 +44,6 @@ impl<'a, 'l> Record<'a, 'l> {
             arguments.push(self.implied("ok"));
         }
         call::build(kind, &arguments, span.reply(evidence.outcome()), self.end)
-    }
-
-    /// The positions of the results that are neither a status nor an echo of the `written` value.
-    fn unchecked_results(&self, kind: Kind, written: Option<&str>, evidence: &Evidence) -> Vec<usize> {
-        let mut positions = Vec::new();
-        for cell in &self.cells {
-            let is_result = match cell.column {
-                Some(Column::Read | Column::Result | Column::Found) => true,
-                Some(Column::Expected | Column::Swapped) => kind != Kind::Cas,
-                Some(Column::Value) => kind == Kind::Delete,
-                _ => false,
-            };
-            let is_status =
-                || evidence.statuses.iter().any(|status| status.column.as_deref() == Some(cell.heading));
-            if is_result && !is_status() && !cell.is_blank() && written != Some(&*cell.content.word) {
-                positions.push(cell.position);
-            }
-        }
-        positions
     }
 
     /// Whether something says how a compare-and-set has ended. An empty status does only if no other cell could.

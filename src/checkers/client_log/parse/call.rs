@@ -83,6 +83,15 @@ impl Kind {
         }
     }
 
+    /// The number of values that the request has.
+    fn sent_count(self) -> usize {
+        match self {
+            Kind::Read | Kind::Delete => 0,
+            Kind::Write | Kind::Append => 1,
+            Kind::Cas => 2,
+        }
+    }
+
     /// Whether a word only says that a write or an append has succeeded.
     fn is_acknowledged_by(self, word: &str) -> bool {
         matches!(self, Kind::Write | Kind::Append) && is_one_of(word, &SUCCESS)
@@ -138,6 +147,11 @@ pub(super) fn build<'a>(
 ) -> Parsed<'a, Call> {
     let too_few = Problem { key: kind.usage(), at: end };
     let (key, values) = arguments.split_first().ok_or(too_few)?;
+
+    let mut sent = values.iter().take(kind.sent_count());
+    if let Some(open) = sent.find(|value| is_one_of(&value.word, &["?"])) {
+        return Err(Problem { key: "linearizable.open-write", at: open.at });
+    }
 
     let action = match kind {
         Kind::Read => match reply {

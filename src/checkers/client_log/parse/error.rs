@@ -40,6 +40,7 @@ impl ParseError {
         let key = match problem.key {
             "linearizable.start" if problem.at.is_empty() => "linearizable.no-time",
             "linearizable.start" | "linearizable.end" => "linearizable.time-cell",
+            "linearizable.operation" => "linearizable.operation-cell",
             "linearizable.incomplete" => "linearizable.no-argument",
             key if Kind::all().any(|kind| kind.usage() == key) => "linearizable.no-argument",
             key => key,

@@ -112,6 +112,10 @@ fn join<'a, 'l>(call: Row<'a, 'l>, reply: Row<'a, 'l>) -> Parsed<'a, Row<'a, 'l>
             }
             Some(Column::Event) if is_among(answer.content.at, RETURNS) => {}
             Some(Column::Event) => cells.push(with_role(answer, Column::Status)),
+            // No operation but a compare-and-set uses an expected value, so the input of a read shows as unused.
+            Some(Column::Value) if is_read && !asked.is_blank() && !call.is_positional => {
+                cells.extend([with_role(asked, Column::Expected), answer]);
+            }
             Some(Column::Value) if is_read => cells.push(answer),
             Some(Column::Value) if !asked.is_empty() && asked.content.word != answer.content.word => {
                 cells.extend([asked, with_role(answer, Column::Result)]);
@@ -122,6 +126,9 @@ fn join<'a, 'l>(call: Row<'a, 'l>, reply: Row<'a, 'l>) -> Parsed<'a, Row<'a, 'l>
                 cells.push(asked)
             }
             None if answer.is_empty() => cells.push(asked),
+            None if !asked.is_blank() && asked.content.word != answer.content.word => {
+                cells.extend([asked, answer]);
+            }
             _ => cells.push(answer),
         }
     }

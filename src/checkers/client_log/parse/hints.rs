@@ -12,20 +12,6 @@ const MIN_PREFIX_LENGTH: usize = 4;
 /// Headings for the start, beside which a `response_time` is the end.
 pub(super) const INVOCATION: Hint = Hint("invo call sent request 调用");
 
-/// What an ID or a name may belong to, other than a key: a request, an entry of a log, a client or a server.
-const NOT_KEYS: [Hint; 4] = [
-    Hint(
-        "req request call rpc op operation event attempt trace span correlation idempotency msg message tx txn transaction \
-         command cmd",
-    ),
-    Hint("row line log logger level entry version revision seq sequence term epoch ballot slot proposal"),
-    Hint("client session conn thread goroutine process worker"),
-    Hint(
-        "server node replica leader follower primary backup master coordinator member peer host machine vm pod container \
-         instance backend endpoint proxy broker cluster region zone datacenter dc",
-    ),
-];
-
 /// Statuses of a read that has found nothing.
 pub(super) const ABSENCE: Hint = Hint("miss absent empty enoent exist nonexist unset 不存在");
 /// Statuses of a compare-and-set that has found another value.
@@ -56,13 +42,6 @@ fn has_stem(word: &str, stem: &str) -> bool {
     } else {
         word.starts_with(stem)
     }
-}
-
-/// Whether a heading such as `user_id` may name the key.
-pub(super) fn may_name_key(heading: &str) -> bool {
-    let ends_like_key =
-        matches!(&words(heading)[..], [_, .., last] if ["id", "key", "name"].contains(&last.as_str()));
-    ends_like_key && !NOT_KEYS.iter().any(|hint| hint.fits(heading))
 }
 
 /// The last word of a heading in lower case, such as `ms` in `startMs`.

@@ -12,6 +12,7 @@ use super::history::{ClientHistory, Doubt, WholeDurations};
 use super::ignored::IgnoredColumns;
 use super::input::{Parsed, Problem};
 use super::layout::Layout;
+use super::outcome::Outcome;
 use super::overrides::{Override, Overrides};
 use super::questions;
 use super::record::{Cell, Record, Row};
@@ -26,7 +27,7 @@ pub(super) struct Interpreter<'a, 'l> {
     overrides: &'l Overrides,
     pub entries: Entries,
     open_calls: OpenCalls<'a, 'l>,
-    ignored: IgnoredColumns,
+    ignored: IgnoredColumns<'a>,
     /// Those of the first row that has a duration.
     units: Option<Units>,
     pub separators: Separators<'a>,
@@ -61,7 +62,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         self.units = self.units.or_else(|| units(&record));
 
         let entry = entry(&record, self.units.unwrap_or_default())?;
-        self.ignored.add(&record, &entry.operation);
+        self.ignored.add(&record, entry.is_outcome_known());
         self.note_separators(&record, source);
         if let Some(duration) = record.first(Column::Duration).map(|cell| cell.content.at) {
             self.entries.precision.add(entry.span.stamped_time(), duration, self.units.unwrap_or_default());
@@ -99,11 +100,10 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         let without_start = self.entries.without_start.clone();
         let may_have_smaller_unit = self.entries.precision.may_have_smaller_unit();
         let mut history = self.entries.finish(text, self.layout)?;
-        self.ignored.report(self.layout, &mut history);
         if let Some(position) = used_ids {
             history.notes.columns[position].1 = Some(Column::Request);
-            history.notes.ignored_columns.remove(self.layout.heading(position));
         }
+        self.ignored.report(&mut history.notes);
         questions::about_end(self.layout, &mut history);
 
         if let Some(heading) = self.layout.heading_of(Column::Start)
@@ -172,6 +172,10 @@ fn entry_with_span<'a>(record: &Record<'a, '_>, span: Span) -> Parsed<'a, Entry>
     } else {
         record.call_by_name(kind, &span, &mut evidence)?
     };
+    if span.end.is_some() && evidence.outcome().is_none_or(Outcome::is_answer) {
+        evidence.unused = record.unused_cells(&call, &evidence);
+    }
+
     if let parts @ [_, _, ..] = record.all(Column::Key) {
         // The escapes keep `a/b` and `c` apart from `a` and `b/c`.
         call.key = join(parts.iter().map(|part| part.text().replace('%', "%25").replace('/', "%2F")), "/");

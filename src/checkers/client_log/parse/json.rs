@@ -1,21 +1,26 @@
 //! A log of JSON objects. All functions here take JSON that was [rewritten as EDN](edn::from_json).
 
+use super::assumption::Assumption;
 use super::call::Argument;
 use super::columns::Column;
 use super::edn::{self, Forms};
 use super::error::ParseError;
 use super::fields::{self, Field};
+use super::harmless::has_harmless_name;
 use super::history::ClientHistory;
 use super::input::{Parsed, Problem};
 use super::jepsen;
 use super::layout::{self, Envelope, Layout};
 use super::overrides::Overrides;
-use crate::model::linearizability::operation::is_nil;
+use crate::model::linearizability::operation::{InitialValue, Operation, is_nil};
 use crate::util::text::join;
 use std::collections::BTreeSet;
 
 /// Deeper objects within a value are compared as they are written.
 const MAX_DEPTH: usize = 32;
+/// The fields beside an array of operations that only describe the test.
+const LABELS: [&str; 9] =
+    ["test", "name", "title", "description", "run", "seed", "clients", "nodes", "servers"];
 /// The fields that are read from an event of Jepsen.
 const JEPSEN_FIELDS: [&str; 6] = ["process", "client", "type", "f", "key", "value"];
 
@@ -34,8 +39,45 @@ impl Field<'_> {
 
 /// Reads a sequence or an array of objects, or an object that wraps such an array.
 pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> {
+    let Some(Wrapper { list, others }) = Wrapper::of(text, overrides) else {
+        return read_list(text, text, overrides);
+    };
+
+    let mut history = read_list(text, list, overrides)?;
+    for Field { name, form } in others {
+        let is_harmless = form == "nil" || LABELS.contains(&&*name) || has_harmless_name(&name);
+        if name == "initial"
+            && let Some(values) = initial_values(form, &history)
+        {
+            history.initial.override_with(values);
+        } else if !is_harmless {
+            history.notes.assumptions.push(Assumption::Field(name.into()));
+        }
+    }
+    Ok(history)
+}
+
+/// Reads the value of all keys, or an object with one for each. `None` if a collection fits neither meaning.
+fn initial_values(form: &str, history: &ClientHistory) -> Option<Vec<InitialValue>> {
+    let keys: BTreeSet<&str> =
+        history.operations.iter().flat_map(Operation::steps).map(|(key, _)| key).collect();
+    if !form.starts_with(['{', '[']) || keys.contains("") {
+        return Some(vec![InitialValue { key: None, value: value_text(form) }]);
+    }
+
+    // An object that names no key may instead be the value of all.
+    let fields = read_fields(form).ok()?;
+    if !fields.is_empty() && !fields.iter().any(|field| keys.contains(&*field.name)) {
+        return None;
+    }
+    let for_key =
+        |field: Field<'_>| InitialValue { value: value_text(field.form), key: Some(field.name.into()) };
+    Some(fields.into_iter().map(for_key).collect())
+}
+
+/// Reads the objects in `list`, which is a part of `text`.
+fn read_list<'a>(text: &'a str, list: &'a str, overrides: &Overrides) -> Result<ClientHistory, ParseError> {
     let locate = |problem| ParseError::new(text, problem);
-    let list = wrapped_list(text, overrides).unwrap_or(text);
     if first_layout(list, overrides).is_none_or(|layout| is_from_jepsen(&layout)) {
         let mut history = jepsen::read_edn(text, list).map_err(locate)?;
         note_ignored_fields(list, overrides, &mut history);
@@ -47,12 +89,27 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
     fields::read(text, &objects, |object| flat_fields(object, &stored, overrides), to_cell, overrides)
 }
 
-/// The only array of operations in a text that is one object, as in `{"run": 7, "history": […]}`.
-fn wrapped_list<'a>(text: &'a str, overrides: &Overrides) -> Option<&'a str> {
-    let has_client = |form| first_layout(form, overrides).is_some_and(|layout| layout.has(Column::Client));
-    let mut fields = read_fields(text.trim()).ok()?;
-    fields.retain(|field| field.form.starts_with('[') && has_client(field.form));
-    if let [list] = &fields[..] { Some(list.form) } else { None }
+/// A text that is one object around an array of operations, as in `{"run": 7, "history": […]}`.
+struct Wrapper<'a> {
+    list: &'a str,
+    others: Vec<Field<'a>>,
+}
+
+impl<'a> Wrapper<'a> {
+    fn of(text: &'a str, overrides: &Overrides) -> Option<Wrapper<'a>> {
+        let mut fields = read_fields(text.trim()).ok()?;
+        let only_array_with = |role: Column| {
+            let has_role = |form: &str| {
+                form.starts_with('[') && first_layout(form, overrides).is_some_and(|layout| layout.has(role))
+            };
+            let positions: Vec<usize> = (0..fields.len()).filter(|at| has_role(fields[*at].form)).collect();
+            if let [position] = positions[..] { Some(position) } else { None }
+        };
+
+        // Without clients, the array is still the place where they are missing.
+        let position = only_array_with(Column::Client).or_else(|| only_array_with(Column::Start))?;
+        Some(Wrapper { list: fields.remove(position).form, others: fields })
+    }
 }
 
 /// The outer fields of the first object in a list.
@@ -87,6 +144,7 @@ fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut ClientHi
     for Field { name, .. } in objects.into_iter().flat_map(read_fields).flatten() {
         let is_ignored = overrides.column(&name) == Some(Column::Ignored) && !JEPSEN_FIELDS.contains(&&*name);
         if is_ignored && history.notes.ignored_columns.insert(name.to_string()) {
+            history.notes.assumptions.retain(|assumption| *assumption != Assumption::Field(name.to_string()));
             history.notes.columns.push((name.into(), Some(Column::Ignored)));
         }
     }

@@ -4,6 +4,7 @@
 //! No notation is announced. So each line is first read as one operation, and only if that fails as something else. If
 //! it is nothing else either, the error from the first attempt is reported.
 
+use super::assumption::{Assumption, Excerpt};
 use super::call::{self, Call, Reply};
 use super::columns::Column;
 use super::entry::{Entries, Entry, Evidence};
@@ -54,21 +55,25 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
             .map_err(|problem| ParseError::in_log(text, problem, &header.layout))
     };
     if let Some((header, line)) = find_header(text, overrides) {
-        return as_table(&header, line);
+        let mut history = as_table(&header, line)?;
+        note_repeated_header(text, line, &mut history.notes);
+        return Ok(history);
     }
     let Some((header, line)) = header_in_comment(text, overrides) else { return read_list(text, overrides) };
 
     // A comment that names the parts of a typed line in their usual order may describe them only loosely.
     let layout = &header.layout;
-    if layout.roles().is_sorted()
+    let mut history = if layout.roles().is_sorted()
         && (layout.has(Column::Key) || !layout.has(Column::Value))
         && layout.has(Column::Start)
         && layout.has(Column::End)
     {
-        read_list(text, overrides).or_else(|error| as_table(&header, line).map_err(|_| error))
+        read_list(text, overrides).or_else(|error| as_table(&header, line).map_err(|_| error))?
     } else {
-        as_table(&header, line).or_else(|error| read_list(text, overrides).map_err(|_| error))
-    }
+        as_table(&header, line).or_else(|error| read_list(text, overrides).map_err(|_| error))?
+    };
+    note_repeated_header(text, line, &mut history.notes);
+    Ok(history)
 }
 
 /// Returns whether the first line that is not a comment is an operation with its times.
@@ -138,6 +143,14 @@ fn read_table<'a>(
     Ok(history)
 }
 
+/// A header that comes again is skipped, but it may begin another run.
+fn note_repeated_header(text: &str, header: Line<'_>, notes: &mut ReadingNotes) {
+    let mut below = text.lines().zip(1..).skip(header.number);
+    if let Some((repeated, line)) = below.find(|(line, _)| *line == header.text) {
+        notes.assumptions.push(Assumption::Text(Excerpt { line, text: repeated.trim().into() }));
+    }
+}
+
 /// Notes the comment lines that pass a test for a full row.
 fn note_commented_rows(text: &str, notes: &mut ReadingNotes, is_row: impl Fn(&str) -> bool) {
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| is_blank(line) && is_row(line)) {
@@ -173,7 +186,11 @@ fn read_list(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseEr
     note_commented_rows(text, &mut history.notes, |line| {
         Header::implied_by(line).is_some() && read_listed(line, overrides).is_ok()
     });
-    Ok(ClientHistory { is_untimed: list.notation == Some(Notation::Sequence), ..history })
+
+    // Positions in a client's order are not times, however many clients share them.
+    history.is_untimed = list.notation == Some(Notation::Sequence);
+    history.notes.has_rounded_times &= !history.is_untimed;
+    Ok(history)
 }
 
 /// Collects the lines of a text without a header.

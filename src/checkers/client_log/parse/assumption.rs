@@ -1,0 +1,61 @@
+//! What a verdict would have to take for granted.
+
+use crate::model::linearizability::operation::InitialValue;
+use crate::util::text::escape_controls;
+
+/// Something in a history that the check does not account for.
+///
+/// There is no verdict until the user has confirmed each assumption. Unlike an [`Override`](super::Override), that never
+/// changes how the file is read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Assumption {
+    /// This column has no role, and does not matter.
+    Column(String),
+    /// This field does not matter. It belongs to an event of Jepsen or to a whole JSON file, so it can have no role.
+    Field(String),
+    /// The cells of a column that their operations do not use, of which this is the first, do not matter.
+    Cell { heading: String, example: Excerpt },
+    /// The text that is not part of an operation, of which this is the first, does not matter.
+    Text(Excerpt),
+    /// The clock did not start over between these lines.
+    TwentyFourHours([usize; 2]),
+    /// The times are precise enough, although most operations share theirs.
+    CoarseTimes,
+    /// A client's calls at equal times came in the order of their rows. The violation in this line depends on it.
+    ClientOrder(usize),
+    /// Collections such as this one can be compared as text.
+    Collections(Excerpt),
+    /// Keys without a stated initial value start as `nil`. The violation in this line depends on it, and goes away with
+    /// the `others`, which are empty if they are not known or cannot be listed.
+    Initial { line: usize, others: Vec<InitialValue> },
+}
+
+/// A part of the file, for a report to quote.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Excerpt {
+    pub line: usize,
+    pub text: String,
+}
+
+impl Assumption {
+    /// The name by which `--accept` confirms it. Initial values are confirmed by stating them.
+    pub(crate) fn name(&self) -> Option<String> {
+        let name = match self {
+            Assumption::Column(name) | Assumption::Field(name) | Assumption::Cell { heading: name, .. } => {
+                name
+            }
+            Assumption::Text(_) => "unread-text",
+            Assumption::TwentyFourHours(_) => "24-hour-clock",
+            Assumption::CoarseTimes => "coarse-times",
+            Assumption::ClientOrder(_) => "client-order",
+            Assumption::Collections(_) => "collections",
+            Assumption::Initial { .. } => return None,
+        };
+        // The name is copied from a report, which cannot print control characters.
+        Some(escape_controls(name).into())
+    }
+
+    pub(crate) fn is_among(&self, accepted: &[String]) -> bool {
+        self.name().is_some_and(|name| accepted.iter().any(|word| word.eq_ignore_ascii_case(&name)))
+    }
+}

@@ -1,0 +1,194 @@
+//! The report on a history whose verdict depends on [`Assumption`]s, and the options that confirm them.
+
+use super::notes::{about_columns, as_option, quoted};
+use super::source::Source;
+use super::{Conclusion, Findings};
+use crate::checkers::client_log::{Assumption, ClientHistory, Column, Doubt, Excerpt, Override, Overrides};
+use crate::cli::undecided::{Confirmation, Undecided};
+use crate::model::UiText;
+use crate::model::linearizability::operation::{InitialValue, Operation, Word};
+use crate::util::text::join;
+use std::collections::BTreeSet;
+
+/// A verdict that the user has yet to confirm.
+pub(super) struct Withheld {
+    /// Its name in JSON.
+    pub verdict: &'static str,
+    pub report: Undecided,
+}
+
+/// An open question about the reading of a file, and the option that keeps the reader's own answer.
+struct Question {
+    text: UiText,
+    answer: Override,
+}
+
+impl Withheld {
+    /// `None` if the findings need no assumption, or if no options lead to a verdict.
+    ///
+    /// What must be assumed depends on the verdict. So any [`Question`]s are answered first, and one command settles both.
+    pub(super) fn of(
+        findings: &Findings,
+        source: &Source<'_>,
+        is_expired: &dyn Fn() -> bool,
+    ) -> Option<Withheld> {
+        let mut answered: Vec<Question> = Vec::new();
+        let mut reread = None;
+        loop {
+            let current = reread.as_ref().unwrap_or(findings);
+            if current.passes().is_some() {
+                return Withheld::with_answers(current, answered);
+            }
+
+            let mut open = questions(current);
+            open.retain(|question| answered.iter().all(|other| other.answer != question.answer));
+            if open.is_empty() {
+                return None;
+            }
+            answered.extend(open);
+
+            let mut overrides = Overrides(source.overrides.0.clone());
+            overrides.0.extend(answered.iter().map(|question| question.answer.clone()));
+            let history = source.read(&overrides).ok()?;
+            reread = Some(Findings::with_comments(history, source, &overrides, is_expired));
+        }
+    }
+
+    fn with_answers(findings: &Findings, answered: Vec<Question>) -> Option<Withheld> {
+        if findings.assumptions.is_empty() {
+            return None;
+        }
+
+        let mut confirmations: Vec<Confirmation> = answered.iter().map(|it| as_option(&it.answer)).collect();
+        confirmations.extend(confirm(&findings.assumptions, &findings.history));
+        let mut doubts: Vec<UiText> = answered.into_iter().map(|question| question.text).collect();
+        doubts.extend(describe(&findings.assumptions));
+
+        let likely = UiText::plain(match (findings.history.is_untimed, findings.passes()?) {
+            (false, true) => "linearizable.likely-yes",
+            (false, false) => "linearizable.likely-no",
+            (true, true) => "linearizable.likely-untimed-yes",
+            (true, false) => "linearizable.likely-untimed-no",
+        });
+        Some(Withheld {
+            verdict: findings.conclusion().name(),
+            report: Undecided { likely, doubts, confirmations },
+        })
+    }
+}
+
+/// What keeps the findings from a verdict, as far as options can settle it.
+fn questions(findings: &Findings) -> Vec<Question> {
+    match findings.conclusion() {
+        Conclusion::Disputed(dispute) => {
+            let questions = dispute.alternatives.iter().map(|alternative| Question {
+                text: UiText::plain("linearizable.assume-reading")
+                    .with("option", as_option(alternative).as_typed())
+                    .with("other", as_option(&alternative.opposite()).as_typed()),
+                answer: alternative.opposite(),
+            });
+            questions.collect()
+        }
+        Conclusion::Ambiguous(
+            Doubt::DurationUnit { heading, .. } | Doubt::LongDuration(heading) | Doubt::Nanoseconds(heading),
+        ) => vec![Question {
+            text: UiText::plain("linearizable.assume-unit").with("name", quoted(heading)),
+            answer: Override::Column(heading.clone(), Column::Duration),
+        }],
+        _ => Vec::new(),
+    }
+}
+
+/// One text for each kind of assumption.
+fn describe(assumptions: &[Assumption]) -> Vec<UiText> {
+    let mut columns = Vec::new();
+    let mut fields = Vec::new();
+    let mut texts = Vec::new();
+    for assumption in assumptions {
+        match assumption {
+            Assumption::Column(heading) => columns.push(heading),
+            Assumption::Field(name) => fields.push(name),
+            Assumption::Cell { heading, example } => {
+                texts.push(quoting("linearizable.assume-cell", example).with("name", quoted(heading)));
+            }
+            Assumption::Text(excerpt) => texts.push(quoting("linearizable.assume-text", excerpt)),
+            Assumption::TwentyFourHours([line, other]) => {
+                texts.push(
+                    UiText::plain("linearizable.assume-clock").with("line", *line).with("other", *other),
+                );
+            }
+            Assumption::CoarseTimes => texts.push(UiText::plain("linearizable.assume-coarse")),
+            Assumption::ClientOrder(line) => {
+                texts.push(UiText::plain("linearizable.assume-order").with("line", *line));
+            }
+            Assumption::Collections(excerpt) => {
+                texts.push(quoting("linearizable.assume-collections", excerpt))
+            }
+            Assumption::Initial { line, others } => texts.push(about_initial_values(*line, others)),
+        }
+    }
+
+    let mut lists = Vec::new();
+    if let Some(first) = columns.first() {
+        let example = as_option(&Override::Column(first.to_string(), Column::Key)).as_typed();
+        lists.push(about_columns("linearizable.assume-columns", columns.into_iter()).with("option", example));
+    }
+    if !fields.is_empty() {
+        lists.push(about_columns("linearizable.assume-fields", fields.into_iter()));
+    }
+    [lists, texts].concat()
+}
+
+fn quoting(key: &'static str, excerpt: &Excerpt) -> UiText {
+    UiText::plain(key).with("line", excerpt.line).with("word", quoted(&excerpt.text))
+}
+
+fn about_initial_values(line: usize, others: &[InitialValue]) -> UiText {
+    if others.is_empty() {
+        return UiText::plain("linearizable.assume-any-initial").with("line", line);
+    }
+    let options = join(others.iter().map(|initial| initial_option(initial).as_typed()), " ");
+    UiText::plain("linearizable.assume-initial").with("line", line).with("option", options)
+}
+
+fn confirm(assumptions: &[Assumption], history: &ClientHistory) -> Vec<Confirmation> {
+    let mut confirmations = Vec::new();
+    for assumption in assumptions {
+        match assumption.name() {
+            Some(name) => confirmations.push(Confirmation::accept(name)),
+            None => confirmations.extend(unstated_as_nil(history).iter().map(initial_option)),
+        }
+    }
+    confirmations
+}
+
+/// States `nil` for every key whose initial value is open.
+fn unstated_as_nil(history: &ClientHistory) -> Vec<InitialValue> {
+    if history.initial.keys.is_empty() {
+        return vec![InitialValue { key: None, value: None }];
+    }
+
+    // A value for all keys would replace those that are stated.
+    let steps = history.operations.iter().flat_map(Operation::steps);
+    let keys: BTreeSet<&str> = steps.map(|(key, _)| key).collect();
+    let open = keys.into_iter().filter(|key| !history.initial.is_stated_for(key));
+    open.map(|key| InitialValue { key: (!key.is_empty()).then(|| key.into()), value: None }).collect()
+}
+
+/// The option that states an initial value. It is not abbreviated, as that would change it.
+fn initial_option(initial: &InitialValue) -> Confirmation {
+    let value = option_side(initial.value.as_deref());
+    let value = match &initial.key {
+        Some(key) => format!("{}={value}", option_side(Some(key))),
+        None => value,
+    };
+    Confirmation { flag: "--initial", value }
+}
+
+/// A key or a value in `--initial`, where an equals sign outside quotes would separate the two.
+fn option_side(text: Option<&str>) -> String {
+    match text {
+        Some(text) if text.contains('=') => format!("{text:?}"),
+        _ => Word(text).to_string(),
+    }
+}
