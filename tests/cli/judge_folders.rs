@@ -105,6 +105,42 @@ fn other_files_of_a_student_are_named_and_not_graded() {
 }
 
 #[test]
+fn a_students_folder_is_searched_to_a_depth_of_eight() {
+    let place = class(&[
+        ("ann/lab/3A/traces/t.jsonl", right()),
+        ("ann/lab/3B/traces/t.log", wrong()),
+        ("ann/lab/3B/traces/README.md", "Hello".into()),
+        ("bob/1/2/3/4/5/6/7/8/t.jsonl", right()),
+        ("cy/1/2/3/4/5/6/7/8/9/t.jsonl", right()),
+    ]);
+    let rows =
+        ["ann/lab/3A/traces partly", "ann/lab/3B/traces wrong", "bob/1/2/3/4/5/6/7/8 partly", "cy/1 unread"];
+    assert_graded(&place, 1, &rows);
+}
+
+#[test]
+fn below_the_second_level_a_trace_needs_a_header() {
+    let data = || String::from(r#"{"name": "ann"}"#);
+    let place = class(&[
+        ("ann/lab/data/names.jsonl", data()),
+        ("ann/lab/traces/names.jsonl", data()),
+        ("ann/lab/traces/t.jsonl", right()),
+    ]);
+    let notice = assert_graded(&place, 0, &["ann/lab/traces partly"]);
+    assert!(notice.contains("ann/lab/data") && notice.contains("ann/lab/traces/names.jsonl"), "{notice}");
+
+    assert_graded(&class(&[("ann/t/a.jsonl", right()), ("ann/t/b.log", data())]), 2, &["ann/t unread"]);
+}
+
+#[cfg(unix)]
+#[test]
+fn a_link_inside_a_test_does_not_lead_to_other_students() {
+    let place = class(&[("ann/t/a.jsonl", right()), ("bob/t.jsonl", wrong())]);
+    std::os::unix::fs::symlink("../..", place.path("class/ann/t/class")).unwrap();
+    assert_graded(&place, 1, &["ann/t partly", "bob/t wrong"]);
+}
+
+#[test]
 fn a_file_with_a_header_is_graded_under_any_name() {
     let escaped = format!("starting\n{}", wrong().replace("trace/1", "trace\\/1"));
     let place = class(&[("bob/t1.jsonl", right()), ("bob/t2.log", escaped)]);

@@ -1,0 +1,180 @@
+//! `synod judge` convicts no correct run of synod's own Raft, however it is divided among files or joined with others.
+
+use crate::common::random::Rng;
+use crate::common::sessions::session;
+use crate::common::tier::{by_tier, in_parallel};
+use crate::judge::judge;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+use synod::catalog::protocol;
+use synod::session::trace::trace;
+
+/// Every script command that acts on a Raft cluster and spares its disks. `A`, `B` and `C` stand for different nodes.
+const COMMANDS: [&str; 35] = [
+    "deliver A>B",
+    "drop A>B",
+    "duplicate A>B",
+    "delay A>B",
+    "release A>B",
+    "timeout A",
+    "write leader x+=1",
+    "write A x=1",
+    "read leader x",
+    "read A x local",
+    "retry 1 A",
+    "snapshot A",
+    "transfer A",
+    "members A,B,C",
+    "members A,B:learner",
+    "add n6",
+    "promote A",
+    "remove A",
+    "remove leader",
+    "kill A",
+    "restart all",
+    "pause A",
+    "resume A",
+    "partition A,B | C",
+    "isolate A",
+    "cut A>B",
+    "heal",
+    "slow A 40ms",
+    "loss 10%",
+    "loss 0%",
+    "timeouts A=100..200",
+    "step 3",
+    "run 60ms",
+    "settle",
+    "back 2",
+];
+
+/// How many commands a run tries.
+const COMMANDS_PER_RUN: usize = by_tier(25, 80);
+
+/// Each value of each of Raft's options. A number is 3, and a range is shorter than the default.
+fn option_values() -> Vec<String> {
+    let mut values = Vec::new();
+    for option in protocol("raft").unwrap().profile.options {
+        let mut own: Vec<&str> = option.keywords.iter().copied().collect();
+        own.retain(|value| *value != option.default_value);
+        own.extend(option.accepts_number.then_some("3"));
+        own.extend(option.accepts_range.then_some("100..200"));
+        values.extend(own.iter().map(|value| format!("{}={value}", option.name)));
+    }
+    values
+}
+
+/// The exported trace of a run.
+struct Run {
+    header: String,
+    lines: Vec<Value>,
+    /// The commands that the cluster has accepted, as [`COMMANDS`] has them.
+    commands: BTreeSet<&'static str>,
+}
+
+impl Run {
+    fn random(options: &[&str], rng: &mut Rng) -> Run {
+        let seed = rng.below(10_000).to_string();
+        let mut settings = vec![("nodes", "5"), ("seed", seed.as_str())];
+        settings.extend(options.iter().map(|option| ("option", *option)));
+        let mut session = session("raft", &settings);
+
+        let mut commands = BTreeSet::new();
+        for line in ["timeout n1", "settle"] {
+            session.read(line, &mut |_| {}).unwrap();
+        }
+        for _ in 0..COMMANDS_PER_RUN {
+            let command = rng.one_of(&COMMANDS);
+            let mut nodes = vec!["n1", "n2", "n3", "n4", "n5"];
+            let mut line = String::from(command);
+            for letter in ["A", "B", "C"] {
+                line = line.replace(letter, nodes.remove(rng.below(nodes.len())));
+            }
+
+            // The cluster refuses a command that does not fit its state.
+            if session.read(&line, &mut |_| {}).is_ok() {
+                commands.insert(command);
+            }
+            let _ = session.read(rng.one_of(&["step", "step 5", "settle"]), &mut |_| {});
+        }
+
+        let text = trace(session.history(), session.history().cursor());
+        let (header, lines) = text.split_once('\n').unwrap();
+        let lines = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
+        Run { header: header.into(), lines, commands }
+    }
+
+    /// The files of the run. `name_of` chooses the file of a line, given its index.
+    fn files(&self, name_of: impl Fn(usize, &Value) -> String) -> Vec<(String, String)> {
+        let mut files = BTreeMap::new();
+        for (index, line) in self.lines.iter().enumerate() {
+            let text = files.entry(name_of(index, line)).or_insert_with(|| self.header.clone());
+            *text += &format!("\n{line}");
+        }
+        files.into_iter().collect()
+    }
+
+    fn whole(&self, name: &str) -> Vec<(String, String)> {
+        self.files(|_, _| name.into())
+    }
+}
+
+fn judged(files: &[(String, String)], options: &[&str]) -> (Option<i32>, Value) {
+    let files: Vec<_> = files.iter().map(|(name, text)| (name.as_str(), text.clone())).collect();
+    let output = judge(&files, &[&["--json"], options].concat());
+    (output.code, serde_json::from_str(&output.out).unwrap())
+}
+
+/// Checks that correct files pass, at the latest with the options that the report names.
+fn assert_not_convicted(files: &[(String, String)], case: &str) -> Option<i32> {
+    let (status, report) = judged(files, &[]);
+    assert!(matches!(status, Some(0 | 3)), "{case}: {report:#}");
+
+    let options = report["confirm"].as_array().into_iter().flatten();
+    let options: Vec<&str> = options.map(|option| option.as_str().unwrap()).collect();
+    // `--strict` is for a trace that has every line in its true order, which files with equal times do not show.
+    if !options.is_empty() && !options.contains(&"--strict") {
+        let (confirmed, report) = judged(files, &options);
+        assert_eq!(confirmed, Some(0), "{case}: {report:#}");
+    }
+    status
+}
+
+/// Splits a run with this option in two ways, and joins it with another. Returns its commands.
+fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static str> {
+    let mut rng = Rng(seed);
+    let chosen = [option, &options[rng.below(options.len())]];
+    let run = Run::random(&chosen, &mut rng);
+    let case = |layout: &str| format!("seed {seed}, {chosen:?}, {layout}");
+
+    assert_not_convicted(&run.whole("run"), &case("one file"));
+
+    let cut = rng.below(run.lines.len());
+    let halves = run.files(|index, _| format!("part-{}", u8::from(index >= cut)));
+    assert_not_convicted(&halves, &case("two parts"));
+
+    let by_node = run.files(|_, line| {
+        let node = line["node"].as_str().or(line["message"]["to"].as_str());
+        node.unwrap_or("n1").into()
+    });
+    assert_not_convicted(&by_node, &case("a file for each node"));
+
+    let joined = [run.whole("first"), Run::random(&chosen, &mut rng).whole("second")].concat();
+    if assert_not_convicted(&joined, &case("two runs")) == Some(0) {
+        assert_eq!(judged(&joined, &["--accept", "one-run"]).0, Some(0), "{}", case("as one run"));
+    }
+    run.commands
+}
+
+/// `JUDGED_SEEDS=100 cargo test-full --test cli judge_own_runs` tries that many runs with each option.
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn no_correct_run_is_convicted() {
+    let options = option_values();
+    let rounds = std::env::var("JUDGED_SEEDS").map_or(by_tier(2, 20), |count| count.parse().unwrap());
+    let cases = (1..).zip(options.iter().cycle().take(rounds * options.len()));
+
+    let played = in_parallel(cases, |(seed, option)| check_run(seed, option, &options));
+    let played: BTreeSet<&str> = played.into_iter().flatten().collect();
+    assert_eq!(played, BTreeSet::from(COMMANDS));
+}
