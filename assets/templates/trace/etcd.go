@@ -2,9 +2,9 @@ package main
 
 // This file writes a trace for `synod judge` from a program that uses etcd's Raft through raft.RawNode. Copy it into your
 // program, and change the package name above. It supports versions 3.4 to 3.7. Before 3.6, change the imports to
-// go.etcd.io/etcd/raft (3.4) or go.etcd.io/etcd/raft/v3 (3.5). The membership must not change.
+// go.etcd.io/etcd/raft (3.4) or go.etcd.io/etcd/raft/v3 (3.5).
 //
-//	tracer := NewTracerWithConfig(file, config, 1, 2, 3) // once for the whole cluster
+//	tracer := NewTracerWithConfig(file, config, 1, 2, 3) // once for the whole cluster, with every node that is ever a member
 //
 // After each call to the node, handle everything that is Ready and collect the messages to send. Then write a line:
 //
@@ -136,6 +136,10 @@ func state(now raft.Status, log raft.Storage) fields {
 	}
 	if hard.Vote == 0 {
 		all["voted_for"] = nil
+	}
+	// A node that has just joined knows no members yet.
+	if voters := now.Config.Voters[0]; len(voters) > 0 {
+		all["members"] = voters.Slice()
 	}
 	if now.RaftState == raft.StateLeader {
 		next, match := map[uint64]uint64{}, map[uint64]uint64{}

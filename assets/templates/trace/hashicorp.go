@@ -3,12 +3,12 @@ package main
 // This file writes a trace for `synod judge` from a program that uses github.com/hashicorp/raft. Copy it into your program,
 // change the package name above, and pass the hooks to raft.NewRaft in place of your state machine and stores:
 //
-//	tracer := NewTracer(file, "a", "b", "c") // once for the whole cluster, with the server IDs
+//	tracer := NewTracer(file, "a", "b", "c") // once for the whole cluster, with the ID of every server that is ever a member
 //	hooks := tracer.Server("a", yourFSM, yourLogStore, yourStableStore, yourSnapshotStore)
 //	raft.NewRaft(config, hooks, hooks, hooks, hooks, transport)
 //
 // The hooks see what a server stores and applies. So synod checks its terms, votes, log, snapshots and commit index, but not
-// its messages.
+// its messages. They also log each change of the members.
 //
 // The library stores a vote as the candidate's address. The tracer finds the matching ID in the cluster configuration. If a
 // transport advertises another address than the configured one, call tracer.Address(id, transport.LocalAddr()).
@@ -53,6 +53,19 @@ func (t *Tracer) addAddresses(configuration raft.Configuration) {
 	}
 }
 
+// addMembers lists the voters of a configuration in a state, unless there are none.
+func addMembers(state fields, configuration raft.Configuration) {
+	voters := []raft.ServerID{}
+	for _, server := range configuration.Servers {
+		if server.Suffrage == raft.Voter {
+			voters = append(voters, server.ID)
+		}
+	}
+	if len(voters) > 0 {
+		state["members"] = voters
+	}
+}
+
 // Hooks wrap the state machine and the stores of one server.
 type Hooks struct {
 	raft.FSM
@@ -91,7 +104,9 @@ func (h *Hooks) stored() fields {
 		}
 		entries = append(entries, entry)
 	}
-	return fields{"snapshot": fields{"index": h.snapshot.Index, "term": h.snapshot.Term}, "log": h.entryList(entries), "commit_index": h.commit}
+	state := fields{"snapshot": fields{"index": h.snapshot.Index, "term": h.snapshot.Term}, "commit_index": h.commit}
+	addMembers(state, h.snapshot.Configuration)
+	return h.withLog(state, entries)
 }
 
 func (h *Hooks) line(kind string, state fields) {
@@ -117,16 +132,19 @@ func (h *Hooks) vote(term uint64) interface{} {
 	return nil
 }
 
-// entryList converts log entries, and learns the addresses in configuration entries.
-func (h *Hooks) entryList(entries []*raft.Log) []fields {
+// withLog adds entries to a state, and the members of the last configuration among them. It also learns their addresses.
+func (h *Hooks) withLog(state fields, entries []*raft.Log) fields {
 	all := []fields{}
 	for _, entry := range entries {
 		if entry.Type == raft.LogConfiguration {
-			h.tracer.addAddresses(raft.DecodeConfiguration(entry.Data))
+			configuration := raft.DecodeConfiguration(entry.Data)
+			h.tracer.addAddresses(configuration)
+			addMembers(state, configuration)
 		}
 		all = append(all, fields{"index": entry.Index, "term": entry.Term, "command": string(entry.Data)})
 	}
-	return all
+	state["log"] = all
+	return state
 }
 
 func (h *Hooks) SetUint64(key []byte, value uint64) error {
@@ -155,7 +173,7 @@ func (h *Hooks) StoreLogs(entries []*raft.Log) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	err := h.LogStore.StoreLogs(entries)
-	h.line("", fields{"log_from": entries[0].Index, "log": h.entryList(entries)})
+	h.line("", h.withLog(fields{"log_from": entries[0].Index}, entries))
 	return err
 }
 
@@ -188,7 +206,7 @@ type tracedSink struct {
 func (h *Hooks) Create(version raft.SnapshotVersion, index, term uint64, members raft.Configuration, since uint64, transport raft.Transport) (raft.SnapshotSink, error) {
 	h.tracer.addAddresses(members)
 	sink, err := h.SnapshotStore.Create(version, index, term, members, since, transport)
-	return tracedSink{sink, h, raft.SnapshotMeta{Index: index, Term: term}}, err
+	return tracedSink{sink, h, raft.SnapshotMeta{Index: index, Term: term, Configuration: members}}, err
 }
 
 func (s tracedSink) Close() error {
