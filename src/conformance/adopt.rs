@@ -70,6 +70,16 @@ impl Recording {
         }
     }
 
+    /// Takes the blame from a checked step if a change of members could explain it.
+    pub(super) fn excuse_change_of_members(&self, number: u64, out: &mut Out) {
+        if let Some(Effect::Because(reason)) = out.list.first()
+            && reason.bug.is_some()
+            && self.may_be_due_to_members(number, reason)
+        {
+            drop_reasons(out);
+        }
+    }
+
     /// Returns why a step is wrong or inconclusive, if it is.
     fn find_mistake(
         &self,

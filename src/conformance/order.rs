@@ -86,6 +86,11 @@ impl Recording {
 
     /// The node and the file of each line that a harness would not write.
     pub(super) fn own_lines(&self) -> impl Iterator<Item = (NodeId, u16)> {
+        self.own_steps().map(|(node, step)| (node, step.location.file))
+    }
+
+    /// The steps that a harness would not log, each with its node.
+    pub(super) fn own_steps(&self) -> impl Iterator<Item = (NodeId, &TraceStep)> {
         let mut crashes = BTreeSet::new();
         self.node_steps().filter_map(move |step| {
             let line = (step.node, step.file());
@@ -97,7 +102,7 @@ impl Recording {
                 Event::Restart(_) => !crashes.contains(&line),
                 _ => true,
             };
-            (is_own_event && step.recorded.records(Fields::TERM)).then_some(line)
+            (is_own_event && step.recorded.records(Fields::TERM)).then_some((step.node, step.recorded))
         })
     }
 

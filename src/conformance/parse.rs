@@ -26,7 +26,7 @@ pub(crate) mod preview;
 pub mod read;
 mod reader;
 pub(crate) mod rename;
-mod runs;
+pub(super) mod runs;
 pub(crate) mod spellings;
 mod states;
 mod steps;

@@ -8,6 +8,7 @@
 //! to blame, which may be the sender of its message. A *violation* is a guarantee of Raft that no longer holds, and a
 //! `Reason` names a rule that a step has followed or broken.
 
+use super::doubts::{describe_doubts, likely_result};
 use super::input::TraceNote;
 use super::problems::{Problem, Severity, WrongSteps};
 use super::verdict::{Judgement, VerdictKind};
@@ -31,7 +32,12 @@ impl Judgement {
     /// The broken rule, followed by what synod's Raft would do. It is empty if the step breaks no rule.
     fn describe_reasons(&self, step: &IrregularStep, catalog: &MessageCatalog) -> Vec<String> {
         let reasons = step.broken_rule().map_or(&[][..], |_| &step.reasons);
-        reasons.iter().map(|reason| self.describe_reason(reason, catalog)).collect()
+        let mut texts: Vec<String> =
+            reasons.iter().map(|reason| self.describe_reason(reason, catalog)).collect();
+
+        // synod's leader tries to commit once more if the recorded one has committed.
+        texts.dedup();
+        texts
     }
 
     /// Describes the event, without synod's message id, which does not appear in the trace.
@@ -134,7 +140,7 @@ impl Judgement {
         let key = if count == 0 {
             "judge.nothing"
         } else {
-            match self.outcome() {
+            match self.plain_outcome() {
                 VerdictKind::Correct => "judge.right",
                 VerdictKind::Incomplete => "judge.inconclusive",
                 VerdictKind::Unchecked => "judge.unread",
@@ -226,8 +232,27 @@ impl Judgement {
         format!("{}: {text}", self.location_of(step))
     }
 
+    /// The texts of the doubts.
+    pub fn doubt_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
+        describe_doubts(std::slice::from_ref(self)).iter().map(|text| catalog.format(text)).collect()
+    }
+
     /// The report. Its first line gives the verdict.
     pub fn lines(&self, catalog: &MessageCatalog) -> Vec<String> {
+        let mut lines = match self.plain_outcome() {
+            _ if self.doubts.is_empty() => return self.plain_lines(catalog),
+            VerdictKind::Incomplete => self.plain_lines(catalog),
+            verdict => {
+                let likely = catalog.format(&likely_result(verdict));
+                vec![catalog.fill("undecided.headline", &[("text", likely.into())])]
+            }
+        };
+        lines.extend(self.doubt_lines(catalog));
+        lines
+    }
+
+    /// The report if none of the doubts applies.
+    fn plain_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
         if self.assumed_order.is_some() {
             return self.describe_notes(catalog);
         }

@@ -8,20 +8,21 @@
 //! Election Safety. A *finding* is a problem that no single step shows, such as a stuck node. A *note* is about a line
 //! that could not be read, and a *gap* is a field that a message lacks.
 
+use super::doubts::{Assumption, Doubt};
 use super::file::NamedPath;
-use super::input::{self, NotedRun, TraceNote};
+use super::input::{self, Input, NotedRun, TraceNote};
 use super::problems::{Problem, Severity, WrongStepGroups};
 use crate::catalog::{Finding, IrregularStep, Recording, Replay, Setup};
 use crate::conformance::{AssumedOrder, FieldGap, Renames};
 use crate::i18n::MessageCatalog;
 use crate::model::rule::SUSPECTED_VIOLATION;
 use crate::model::{Datum, Diagnostic, ErrorKind, NodeId, Profile};
-use reading::Purpose;
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 mod reading;
+mod separation;
 
 /// The maximum number of steps listed as inconclusive.
 const MAX_INCONCLUSIVE_STEPS: usize = 3;
@@ -54,6 +55,16 @@ enum RuleBreach {
     Certain,
 }
 
+/// What the runs are checked for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    #[default]
+    Report,
+    /// The choice of the run and the reading for the lab. A saved run names only its files, so this choice must never
+    /// change. It therefore counts a fixed majority even after a change of members.
+    Replay,
+}
+
 /// The user's choices for `synod judge`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct JudgeOptions {
@@ -62,9 +73,19 @@ pub(crate) struct JudgeOptions {
     /// Whether steps that a missing line could explain also count as errors.
     pub strict: bool,
     pub renames: Renames,
+    pub accepted: BTreeSet<Assumption>,
+    pub purpose: Purpose,
 }
 
 impl JudgeOptions {
+    fn for_replay() -> JudgeOptions {
+        JudgeOptions { purpose: Purpose::Replay, ..JudgeOptions::default() }
+    }
+
+    fn accepts(&self, assumption: Assumption) -> bool {
+        self.accepted.contains(&assumption)
+    }
+
     fn allows(&self, name: &str) -> bool {
         self.allowed.iter().any(|allowed| allowed == name)
     }
@@ -77,7 +98,7 @@ pub(crate) enum VerdictKind {
     Correct,
     /// No error was found, but some steps could not be checked.
     PartlyChecked,
-    /// A missing line, or another order of the lines, could explain the wrong step.
+    /// A missing line, or another order of the lines, could explain the wrong step, or there is a [`Doubt`].
     Incomplete,
     /// Nothing could be checked.
     Unchecked,
@@ -140,6 +161,10 @@ pub(crate) struct Judgement {
     pub(super) notes: Vec<TraceNote>,
     /// Set if the verdict would rest on an order of lines that the trace does not prove.
     pub(super) assumed_order: Option<AssumedOrder>,
+    /// The number of the first step that counts only if the members have not changed.
+    excused_by_members: Option<u64>,
+    /// If there are any, the verdict is withheld.
+    pub(super) doubts: Vec<Doubt>,
     /// Whether the lab reads the lines in the same order.
     pub is_replayed: bool,
 }
@@ -154,24 +179,30 @@ impl IrregularStep {
     }
 }
 
-/// Checks all runs of a trace. [`reading`] chooses the order of its lines.
+/// Checks all runs of a trace. [`separation`] divides its files among runs, and [`reading`] orders their lines.
 pub(crate) fn judge(files: &[NamedPath], options: &JudgeOptions) -> Result<Vec<Judgement>, JudgeError> {
-    reading::choose(files, Purpose::Report, options)
+    let mut runs = separation::choose(files, options)?;
+    runs.iter_mut().for_each(|run| run.finish(options));
+    Ok(runs)
 }
 
 fn judge_runs(runs: Vec<NotedRun>, options: &JudgeOptions) -> Result<Vec<Judgement>, Diagnostic> {
-    runs.into_iter().map(|(recording, notes)| Judgement::check(recording, notes, options)).collect()
+    runs.into_iter().map(|(recording, notes)| Judgement::check(Arc::new(recording), notes, options)).collect()
 }
 
-/// Checks a trace in memory. The result of each run is `right`, `partly`, `incomplete`, `unread`, `no-progress` or
-/// `wrong`, with messages.
+/// Checks a trace in memory, which may show only a part of each run. The result of a run is `right`, `partly`,
+/// `incomplete`, `unread`, `no-progress` or `wrong`, with messages.
 pub fn of_text(
     name: &str,
     text: &str,
     catalog: &MessageCatalog,
 ) -> Result<Vec<(&'static str, Vec<String>)>, Diagnostic> {
     let runs = input::runs_of_text(name, text).map_err(|note| *note.diagnostic)?;
-    let judgements = judge_runs(runs, &JudgeOptions::default())?;
+    let accepted = BTreeSet::from([Assumption::MissingNodes, Assumption::NoLeader]);
+    let options = JudgeOptions { accepted, ..JudgeOptions::default() };
+
+    let mut judgements = judge_runs(runs, &options)?;
+    judgements.iter_mut().for_each(|run| run.finish(&options));
     Ok(judgements.iter().map(|run| (run.outcome().name(), run.lines(catalog))).collect())
 }
 
@@ -195,23 +226,42 @@ pub(crate) fn worst_of(runs: &[Judgement]) -> usize {
     first_highest(runs, Judgement::rank)
 }
 
-/// The worst run as it was read. A saved run relies on this choice, so an assumed order does not change it.
 fn run_to_show(names: &[String]) -> Result<Judgement, JudgeError> {
     let files: Vec<NamedPath> = names.iter().map(NamedPath::new).collect();
-    let mut runs = reading::choose(&files, Purpose::Replay, &JudgeOptions::default())?;
+    let runs = separation::choose(&files, &JudgeOptions::for_replay())?;
+    worst_as_read(runs).map_err(JudgeError::Other)
+}
 
-    let worst = first_highest(&runs, |run| (run.severity(), run.outcome_as_read()));
-    Ok(runs.swap_remove(worst))
+/// The worst of the runs that were checked for [`Purpose::Replay`], with the verdict that a report would give it.
+fn worst_as_read(mut runs: Vec<Judgement>) -> Result<Judgement, Diagnostic> {
+    let worst = first_highest(&runs, |run| {
+        let severity = run.plain_problems().first().map(|problem| problem.severity());
+        (severity, run.outcome_as_read())
+    });
+    let mut run = runs.swap_remove(worst);
+
+    let options = JudgeOptions::default();
+    if run.recording.first_change_of_members.is_some() {
+        let Judgement { recording, notes, assumed_order, doubts, .. } = run;
+        run = Judgement { assumed_order, doubts, ..Judgement::check(recording, notes, &options)? };
+    }
+    run.finish(&options);
+    Ok(run)
 }
 
 fn first_highest<K: Ord>(runs: &[Judgement], rank: impl Fn(&Judgement) -> K) -> usize {
     (0..runs.len()).min_by_key(|index| Reverse(rank(&runs[*index]))).unwrap_or(0)
 }
 
-/// Opens a comma-separated list of files, as in a `cluster` command. A saved run relies on their order.
+/// Opens a comma-separated list of files, as in a `cluster` command. They hold one run, and a saved run relies on
+/// their order.
 pub fn read(names: &str) -> Result<Recording, Diagnostic> {
-    let names: Vec<String> = names.split(',').map(String::from).collect();
-    open(&names).map_err(JudgeError::into_diagnostic)
+    let options = JudgeOptions::for_replay();
+    let files: Vec<NamedPath> = names.split(',').map(NamedPath::new).collect();
+    let input = Input::open(&files, &options.renames).map_err(|note| *note.diagnostic)?;
+
+    let runs = reading::choose(input, &options).map_err(JudgeError::into_diagnostic)?;
+    Ok(worst_as_read(runs)?.into_focused_recording())
 }
 
 /// Returns an error unless every name is a rule or guarantee of the protocol.
@@ -226,12 +276,11 @@ fn check_names(allowed: &[String], profile: &Profile) -> Result<(), Diagnostic> 
 
 impl Judgement {
     /// Checks each recorded step. `notes` are the notes from reading the file.
-    pub fn check(
-        recording: Recording,
+    fn check(
+        recording: Arc<Recording>,
         notes: Vec<TraceNote>,
         options: &JudgeOptions,
     ) -> Result<Judgement, Diagnostic> {
-        let recording = Arc::new(recording);
         let setup = Setup::of_recording(recording.clone())?;
         check_names(&options.allowed, setup.profile())?;
         let mut run = Judgement {
@@ -244,6 +293,8 @@ impl Judgement {
             allowed: BTreeMap::new(),
             notes,
             assumed_order: None,
+            excused_by_members: None,
+            doubts: Vec::new(),
             is_replayed: true,
         };
 
@@ -254,15 +305,53 @@ impl Judgement {
             if options.allows(finding.rule.name) || is_in_doubt {
                 continue;
             }
+            if options.purpose == Purpose::Report && recording.may_be_found_due_to_members(&finding) {
+                run.excused_by_members.get_or_insert(finding.step);
+                continue;
+            }
             match recording.gap_behind(finding.step) {
                 Some(gap) => run.note_gap(gap),
                 None => run.findings.push(finding),
             }
         }
-        if !run.is_right() {
-            run.note_nulls();
-        }
         Ok(run)
+    }
+
+    /// Adds the notes and doubts that do not bear on the choice of a reading.
+    fn finish(&mut self, options: &JudgeOptions) {
+        if self.outcome_as_read() > VerdictKind::PartlyChecked {
+            self.note_nulls();
+        }
+        if let Some(step) = self.recording.first_change_of_members {
+            self.note_change_of_members(step);
+        }
+
+        let mut doubts = Vec::new();
+        if self.is_right() {
+            let missing = self.recording.missing_nodes();
+            doubts.extend((!missing.is_empty()).then_some(Doubt::MissingNodes(missing)));
+            doubts.extend((!self.recording.has_leader_or_entry()).then_some(Doubt::NoLeader));
+            doubts.extend(self.excused_by_members.map(|step| Doubt::Members { step }));
+        }
+        doubts.retain(|doubt| !options.accepts(doubt.assumption()));
+        self.doubts.extend(doubts);
+    }
+
+    /// Notes that some rules were not checked from the step with this number on.
+    fn note_change_of_members(&mut self, step: u64) {
+        let (file, line) = self.recording.location(step);
+        let diagnostic = Box::new(Diagnostic::from_key("error.record-members"));
+        self.notes.push(TraceNote {
+            file: file.into(),
+            line: line as usize,
+            diagnostic,
+            prevents_checks: false,
+        });
+        self.recording_mut().is_partly_checked = true;
+    }
+
+    fn recording_mut(&mut self) -> &mut Recording {
+        Arc::get_mut(&mut self.recording).expect("the replay has ended, so nothing else shares the recording")
     }
 
     /// Points out the values of `null` in the states, on which a finding may rest.
@@ -322,7 +411,8 @@ impl Judgement {
         );
     }
 
-    /// Excuses what the options allow, and a broken rule that may be due to a field that a message lacks.
+    /// Excuses what the options allow, and a broken rule that may be due to a field that a message lacks or to a change
+    /// of members.
     ///
     /// Removes the excused violations from the step. Returns whether its broken rule still counts.
     fn apply_excuses(&mut self, step: &mut IrregularStep, options: &JudgeOptions) -> RuleBreach {
@@ -346,6 +436,11 @@ impl Judgement {
             step.reasons.clear();
             return RuleBreach::None;
         }
+        if options.purpose == Purpose::Report && self.recording.may_be_due_to_members(step.number, reason) {
+            self.excused_by_members.get_or_insert(step.number);
+            step.reasons.clear();
+            return RuleBreach::None;
+        }
         if reason.bug == Some(&SUSPECTED_VIOLATION) { RuleBreach::Suspected } else { RuleBreach::Certain }
     }
 
@@ -361,6 +456,11 @@ impl Judgement {
 
     /// The verdict on the run.
     pub fn outcome(&self) -> VerdictKind {
+        if self.doubts.is_empty() { self.plain_outcome() } else { VerdictKind::Incomplete }
+    }
+
+    /// The verdict if none of the doubts applies.
+    pub(super) fn plain_outcome(&self) -> VerdictKind {
         match self.assumed_order {
             None => self.outcome_as_read(),
             Some(_) if self.has_unread_lines() => VerdictKind::Unchecked,
@@ -392,7 +492,7 @@ impl Judgement {
 
     /// Whether the verdict is inconclusive because a line may be missing, and it is not certain that some are.
     pub fn may_lack_line(&self) -> bool {
-        self.outcome() == VerdictKind::Incomplete
+        self.plain_outcome() == VerdictKind::Incomplete
             && self.assumed_order.is_none()
             && !self.recording.lacks_replies
     }
@@ -404,7 +504,7 @@ impl Judgement {
 
     /// Whether no step is wrong or inconclusive.
     fn is_right(&self) -> bool {
-        matches!(self.outcome(), VerdictKind::Correct | VerdictKind::PartlyChecked)
+        matches!(self.plain_outcome(), VerdictKind::Correct | VerdictKind::PartlyChecked)
     }
 
     fn may_have_lines_out_of_order(&self) -> bool {
@@ -414,6 +514,11 @@ impl Judgement {
 
     /// Everything that is known to be wrong, with the worst first.
     pub(super) fn problems(&self) -> Vec<Problem<'_>> {
+        if self.doubts.is_empty() { self.plain_problems() } else { Vec::new() }
+    }
+
+    /// The problems if none of the doubts applies.
+    fn plain_problems(&self) -> Vec<Problem<'_>> {
         if self.assumed_order.is_some() { Vec::new() } else { self.wrong.ranked_with(&self.findings) }
     }
 
@@ -433,7 +538,7 @@ impl Judgement {
 
     /// The rule or guarantee of the worst problem, or else of the first inconclusive step.
     pub fn rule(&self) -> Option<&'static str> {
-        self.rule_as_read().filter(|_| self.assumed_order.is_none())
+        self.rule_as_read().filter(|_| self.assumed_order.is_none() && self.doubts.is_empty())
     }
 
     fn rule_as_read(&self) -> Option<&'static str> {
@@ -447,6 +552,10 @@ impl Judgement {
 
     /// The step to look at, and the catalog key of the message to show there.
     fn focus(&self) -> Option<(u64, &'static str)> {
+        if !self.doubts.is_empty() {
+            return None;
+        }
+
         let problems = self.problems();
         let Some(&worst) = problems.first() else {
             if let Some(order) = self.assumed_order {
@@ -467,14 +576,15 @@ impl Judgement {
     }
 
     /// The trace, set to open at the worst problem.
-    fn into_focused_recording(self) -> Recording {
-        let opens = self.focus();
-        let mut recording = self.recording;
-        if let Some(recording) = Arc::get_mut(&mut recording) {
-            recording.opening_step = opens;
-            recording.use_own_names();
-        }
-        Arc::try_unwrap(recording).expect("the replay has ended, so nothing else shares the recording")
+    fn into_focused_recording(mut self) -> Recording {
+        let opening_step = self.focus();
+        let doubt_notice = self.doubts.first().map(Doubt::notice);
+
+        let mut recording = std::mem::take(self.recording_mut());
+        recording.opening_step = opening_step;
+        recording.doubt_notice = doubt_notice;
+        recording.use_own_names();
+        recording
     }
 
     /// The location of the run's first line, as `file:line`.

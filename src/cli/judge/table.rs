@@ -1,6 +1,8 @@
 //! Prints the verdicts on a directory of traces as text.
 
+use super::settling_command;
 use super::students::{Grades, Row};
+use crate::checkers::judge::doubts::Settlement;
 use crate::checkers::judge::problems::Severity;
 use crate::checkers::judge::verdict::VerdictKind;
 use crate::cli::report::{Failure, Output};
@@ -22,8 +24,9 @@ const LABELS: [Label; 3] = [
     Label { severity: Severity::Departs, cell: "judge.cell-departs", legend: "judge.legend-departs" },
 ];
 
-/// Prints a grid of the students, a list of the loose files, a legend for their labels, and notes.
-pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> Result<(), Failure> {
+/// Prints a grid of the students, a list of the loose files, a legend for their labels, notes, and the command that
+/// settles the inconclusive verdicts.
+pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog) -> Result<(), Failure> {
     let Grades { rows, in_subfolders, skipped } = grades;
     let (students, loose_files) = rows.split_at(*in_subfolders);
     let mut lines = Vec::new();
@@ -49,8 +52,9 @@ pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> Result<(), Fai
         out.line(catalog.fill(label.legend, &[]));
     }
 
-    let mut notes: Vec<String> = rows.iter().filter_map(|row| row.advice.clone()).collect();
-    if rows.iter().any(|row| row.may_lack_line) {
+    let settlement = rows.iter().filter_map(|row| row.settlement.clone()).reduce(Settlement::and);
+    let mut notes: Vec<String> = rows.iter().flat_map(|row| row.advice.clone()).collect();
+    if settlement.as_ref().is_some_and(|settlement| settlement.needs_strict) {
         notes.push(catalog.fill("judge.try-strict", &[]));
     }
     notes.extend(skipped.as_ref().map(|text| catalog.format(text)));
@@ -59,6 +63,12 @@ pub(super) fn print(grades: &Grades, catalog: &MessageCatalog) -> Result<(), Fai
     }
     for note in notes {
         out.line(escape_controls(&note));
+    }
+
+    if let Some(settlement) = &settlement {
+        out.line("");
+        out.line(catalog.fill("judge.confirm-folder", &[]));
+        out.line(format!("  {}", settling_command(settlement, typed)));
     }
 
     if rows.iter().all(|row| row.outcome == VerdictKind::Unchecked)

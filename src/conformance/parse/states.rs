@@ -14,6 +14,7 @@ use super::values::{NodeNumbers, Number};
 use crate::conformance::{Fields, LogExtent, RecordedState};
 use crate::model::{Diagnostic, Log, NodeId, PerNode};
 use serde_json::value::RawValue;
+use std::collections::BTreeSet;
 
 // The bits that the parser sets for the fields that a state contains.
 const ANY_SNAPSHOT: u32 = bit(TraceState::NAMES, "snapshot") | bit(TraceState::NAMES, "last_included_index");
@@ -26,6 +27,13 @@ impl TraceState<'_> {
     /// Whether the state contains any of the fields with these bits.
     fn has(&self, bits: u32) -> bool {
         self.seen & bits != 0
+    }
+
+    /// Whether the state lists its members, and these are not the nodes with these names.
+    fn has_other_members(&self, names: &[String]) -> bool {
+        let Some(members) = self.members.get() else { return false };
+        let names = names.iter().flat_map(|name| name.split(' '));
+        BTreeSet::from_iter(members.split(' ')) != BTreeSet::from_iter(names)
     }
 
     /// Those of the role, the term and the commit index that have no value.
@@ -55,6 +63,7 @@ impl TraceReader {
         raw: &TraceState<'_>,
         received_snapshot: Option<u64>,
     ) -> Result<ReportedState, Diagnostic> {
+        self.audit.has_new_members |= raw.has_other_members(&self.recording.names);
         let commit = self.read_last_index(raw.commit_index);
 
         // The log.

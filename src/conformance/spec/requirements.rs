@@ -121,3 +121,19 @@ requirements! {
 pub(crate) fn counts_quorum(rule: &'static Rule) -> bool {
     MAJORITY.includes(rule) || COMMIT.includes(rule)
 }
+
+/// Whether a rule is only about a node's own vote and log, so that it is the same whoever the members are.
+pub(crate) fn holds_for_any_members(rule: &'static Rule) -> bool {
+    let requirements = [
+        &PERSIST_LOG,
+        &ONE_VOTE,
+        &UP_TO_DATE,
+        &CHECK,
+        &CONFLICT,
+        &ACKNOWLEDGE,
+        &FOLLOW,
+        &APPEND_ONLY,
+        &INSTALL,
+    ];
+    requirements.iter().any(|requirement| requirement.includes(rule))
+}

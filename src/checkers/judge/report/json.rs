@@ -7,7 +7,7 @@
 //! | `broken` | The violated guarantees, such as Election Safety |
 //! | `found` | The findings that no single step shows, such as a stuck node |
 //! | `missing` | The inconclusive steps, which a line that is missing from the trace could explain |
-//! | `notes` | The lines that were skipped or not understood, and how to settle an inconclusive verdict |
+//! | `notes` | The doubts, the lines that were skipped or not understood, and how to settle an inconclusive verdict |
 //!
 //! Each item but a note has its `file` and `line`, and its description in `says`.
 
@@ -93,7 +93,8 @@ impl Judgement {
         let inconclusive: Value =
             self.inconclusive_steps().iter().map(|step| self.inconclusive_json(step, catalog)).collect();
 
-        let mut notes = Vec::from_iter(self.describe_missing_call(catalog));
+        let mut notes = self.doubt_lines(catalog);
+        notes.extend(self.describe_missing_call(catalog));
         notes.extend(self.describe_notes(catalog));
         if self.may_lack_line() {
             notes.push(catalog.fill("judge.try-strict", &[]));

@@ -5,26 +5,17 @@
 //! But some faulty traces look like correct ones whose files were given newest first, or whose clock has stepped back.
 //! So a verdict that rests on an [`AssumedOrder`] of a node's own lines is withheld, and the run is inconclusive.
 
-use super::{JudgeError, JudgeOptions, Judgement, VerdictKind, judge_runs, worst_of};
-use crate::checkers::judge::file::{LineOrder, NamedPath};
+use super::{JudgeError, JudgeOptions, Judgement, Purpose, VerdictKind, judge_runs, worst_of};
+use crate::checkers::judge::file::LineOrder;
 use crate::checkers::judge::input::Input;
 use crate::checkers::judge::placement::ClockAlignment;
 use crate::conformance::AssumedOrder;
 
 /// The runs of one reading. Several files always hold a single run.
-type Judged = Result<Vec<Judgement>, JudgeError>;
-
-/// What the runs are for.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Purpose {
-    Report,
-    /// The lab, or a saved run.
-    Replay,
-}
+pub(super) type Judged = Result<Vec<Judgement>, JudgeError>;
 
 /// Checks all runs of a trace.
-pub(super) fn choose(files: &[NamedPath], purpose: Purpose, options: &JudgeOptions) -> Judged {
-    let mut input = Input::open(files, &options.renames).map_err(JudgeError::InLine)?;
+pub(super) fn choose(mut input: Input, options: &JudgeOptions) -> Judged {
     let mut runs = with_best_placement(&mut input, options)?;
 
     // A harness's file has no place in the given order. At equal times, it logs a crash after the node's last line.
@@ -52,7 +43,7 @@ pub(super) fn choose(files: &[NamedPath], purpose: Purpose, options: &JudgeOptio
         let as_given = judge_once(&mut input, placement, LineOrder::ByFile, options).unwrap_or_default();
         if as_given.len() == runs.len() {
             for (run, as_given) in runs.iter_mut().zip(as_given) {
-                settle_order(run, as_given, purpose);
+                settle_order(run, as_given, options.purpose);
             }
         }
     }
@@ -152,6 +143,6 @@ fn judge_once(
     judge_runs(runs, options).map_err(JudgeError::Other)
 }
 
-fn passes(judged: &Judged) -> bool {
+pub(super) fn passes(judged: &Judged) -> bool {
     judged.as_ref().is_ok_and(|runs| runs.iter().all(Judgement::is_right))
 }
