@@ -125,13 +125,6 @@ impl Settlement {
         self.needs_strict |= other.needs_strict;
         self
     }
-
-    /// The options as they are passed to the program.
-    pub fn arguments(&self) -> Vec<String> {
-        let mut arguments = Vec::from_iter(self.needs_strict.then(|| String::from("--strict")));
-        arguments.extend(self.assumptions.iter().map(|assumption| format!("--accept={}", assumption.name())));
-        arguments
-    }
 }
 
 /// The likely result of runs that would get this verdict, as a clause.
