@@ -228,6 +228,9 @@ fn ten_mistakes_in_a_small_raft_are_found_at_their_steps() {
 
 pub const HEADER: &str = r#"{"schema":"consensus-trace/1","protocol":"raft","nodes":["a","b","c"]}"#;
 
+/// Lets a trace pass that has only the few lines that its test is about.
+pub const AS_PART: &str = "--accept=missing-nodes,no-leader";
+
 pub fn judge(files: &[(&str, String)], more: &[&str]) -> ProcessOutput {
     let folder = tempfile::tempdir().unwrap();
     files.iter().for_each(|(name, text)| std::fs::write(folder.path().join(name), text).unwrap());
@@ -244,7 +247,7 @@ pub fn state(node: &str, role: &str, term: u64, vote: &str) -> String {
 #[test]
 fn states_without_messages_are_judged() {
     let right = [HEADER.into(), state("b", "follower", 4, "a"), state("c", "follower", 4, "c")];
-    let done = judge(&[("run", right.join("\n"))], &[]);
+    let done = judge(&[("run", right.join("\n"))], &[AS_PART]);
     assert!(
         done.code == Some(0)
             && done.out.starts_with("No violation was found")
@@ -296,7 +299,7 @@ fn invalid_lines_are_reported() {
         (vec![], 2, "run:1:1: The file is empty."),
         (vec!["import json".into()], 2, "run:1:1: This file is not a trace"),
     ] {
-        let done = judge(&[("run", lines.join("\n"))], &[]);
+        let done = judge(&[("run", lines.join("\n"))], &[AS_PART]);
         assert!(
             done.code == Some(code) && (done.out + &done.err).contains(message),
             "{message}: {:?} {}",
@@ -367,7 +370,7 @@ fn a_crash_erases_memory_whatever_the_line_has() {
         state("b", "leader", 4, "b").replacen('{', r#"{"kind":"crash","node":"b","#, 1),
         state("b", "follower", 4, "b").replacen('{', r#"{"kind":"restart","node":"b","#, 1),
     ];
-    let done = judge(&[("run", lines.join("\n"))], &[]);
+    let done = judge(&[("run", lines.join("\n"))], &[AS_PART]);
     assert_eq!(done.code, Some(0), "{}", done.out);
 }
 

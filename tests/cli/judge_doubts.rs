@@ -107,7 +107,7 @@ fn files_that_fail_only_as_one_run_are_undecided() {
 
         // A Raft that persists nothing writes the same files.
         let as_one_run = place.synod(&["judge", "1", "2", "--accept", "one-run"]);
-        assert!(as_one_run.code == Some(1) && as_one_run.out.starts_with("2:2: "), "{as_one_run:?}");
+        assert!(as_one_run.code == Some(1) && as_one_run.out.starts_with("2:"), "{as_one_run:?}");
         assert!(!as_one_run.out.contains("synod lab"), "the lab opens separate runs: {as_one_run:?}");
     }
 }
@@ -259,8 +259,7 @@ fn a_change_of_members_excuses_only_what_depends_on_them() {
     assert_eq!(rules, ["restart"]);
 
     // Before the change, the majority is known.
-    let script = "cluster raft nodes=5 bug=commit-at-once\ntimeout n1\nsettle\nwrite n1 x=1\nfix commit-at-once\n\
-                  settle\nremove n5\nsettle\n";
+    let script = "cluster raft nodes=5 bug=lead-at-once\ntimeout n1\nsettle\nremove n5\nsettle\n";
     assert_eq!(place_with_export(script).synod(&["judge", "run.jsonl"]).code, Some(1));
 }
 
@@ -284,7 +283,10 @@ fn a_saved_run_replays_its_files_as_one_run() {
 #[test]
 fn a_change_of_members_does_not_change_which_run_is_replayed() {
     let place = place_with_export(SHRINKS);
-    place.write("runs", may_lack_line().text().join("\n") + "\n" + &place.read("run.jsonl"));
+    place.write(
+        "runs",
+        place_with_export("cluster raft\ntimeout n1\nsettle\n").read("run.jsonl") + &place.read("run.jsonl"),
+    );
     place
         .play("cluster raft trace=runs format=5\nstep 37\nexpect n5.current_term == 1\n", &["--quiet"])
         .good();

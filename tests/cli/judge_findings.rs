@@ -33,7 +33,7 @@ fn replicated() -> Trace {
 /// The exit status and the JSON verdict of a trace that has no missing line.
 fn verdict(trace: &Trace, more: &[&str]) -> (Option<i32>, Value) {
     let text = trace.numbered(|index| index).text().join("\n");
-    let done = judge::judge(&[("run", text)], &[&["--json"], more].concat());
+    let done = judge::judge(&[("run", text)], &[&["--json", judge::AS_PART], more].concat());
     (done.code, serde_json::from_str(&done.out).unwrap_or_else(|_| panic!("{}", done.err)))
 }
 

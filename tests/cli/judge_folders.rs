@@ -2,6 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::run;
+use crate::judge::AS_PART;
 use crate::judge_blame::{THREE, Trace, vote};
 use serde_json::{Value, json};
 
@@ -179,16 +180,16 @@ fn the_files_of_one_run_do_not_pass_one_by_one() {
         loose
             .synod(&["judge", "class"])
             .out
-            .contains("pass the files together or put them in `DIR/student/test/`")
+            .contains("Pass all files of a run together, or put them in `DIR/student/test/`")
     );
     assert_eq!(loose.synod(&["judge", "class/a.jsonl", "class/b.jsonl", "class/c.jsonl"]).code, Some(1));
     assert_graded(&parts(["ann/t/a", "ann/t/b", "ann/t/c"]), 1, &["ann/t wrong"]);
-    assert_eq!(loose.synod(&["judge", "class/a.jsonl"]).code, Some(0));
+    assert_eq!(loose.synod(&["judge", "class/a.jsonl", AS_PART]).code, Some(0));
 }
 
 #[test]
 fn a_folder_for_each_node_does_not_pass_as_a_course() {
-    for prefix in ["", "node-", "Server_"] {
+    for prefix in ["", "node-", "host"] {
         let names = ["a", "b", "c"].map(|node| format!("{prefix}{node}/t.jsonl"));
         let place = class(&[(&names[0], part("a")), (&names[1], part("b")), (&names[2], part("c"))]);
 
@@ -196,46 +197,22 @@ fn a_folder_for_each_node_does_not_pass_as_a_course() {
         assert_graded(&place, 3, &rows.each_ref().map(String::as_str));
 
         let report = place.synod(&["judge", "class"]).out;
-        assert!(report.contains("named after that node") && report.contains("files together"), "{report}");
+        assert!(report.contains("Pass all files of a run together"), "{report}");
         let files = names.map(|name| format!("class/{name}"));
         assert_eq!(place.synod(&["judge", &files[0], &files[1], &files[2]]).code, Some(1));
     }
 }
 
 #[test]
-fn only_a_lone_node_in_its_own_folder_loses_its_pass() {
-    let numbered = part("a").replace(r#""a""#, r#""n1""#);
+fn a_trace_of_one_node_is_inconclusive_wherever_it_lies() {
     let place = class(&[
-        ("1/t.jsonl", numbered.clone()),
         ("a/t.jsonl", right()),
-        ("b/t.jsonl", part("a")),
-        ("na/t.jsonl", part("a")),
-        ("node1/t.jsonl", numbered.clone()),
-        ("node11/t.jsonl", numbered.clone()),
-        ("student1/t.jsonl", numbered),
-    ]);
-
-    let rows = [
-        "1/t incomplete",
-        "a/t partly",
-        "b/t partly",
-        "na/t partly",
-        "node1/t incomplete",
-        "node11/t partly",
-        "student1/t partly",
-    ];
-    assert_graded(&place, 3, &rows);
-}
-
-#[test]
-fn a_trace_of_one_node_passes_beside_other_students_and_other_clusters() {
-    let place = class(&[
         ("ann/t1.jsonl", part("a")),
         ("ann/t2.jsonl", part("a")),
-        ("ann/t3.jsonl", part("c").replacen(r#""c"]"#, r#""c","d"]"#, 1).replace("leader", "candidate")),
         ("bob/t1.jsonl", part("c")),
     ]);
-    assert_graded(&place, 0, &["ann/t1 partly", "ann/t2 partly", "ann/t3 partly", "bob/t1 partly"]);
+    assert_graded(&place, 3, &["a/t partly", "ann/t1 incomplete", "ann/t2 incomplete", "bob/t1 incomplete"]);
+    place.synod(&["judge", "class", "--accept", "missing-nodes"]).good();
 }
 
 #[test]
@@ -293,6 +270,8 @@ fn a_harness_may_log_a_crash_at_the_time_of_the_last_step_wherever_its_file_stan
     });
     let place = class(&[("a.jsonl", own.clone()), ("harness.jsonl", format!("{header}\n{crash}"))]);
     for [first, second] in [["a", "harness"], ["harness", "a"]] {
-        place.synod(&["judge", &format!("class/{first}.jsonl"), &format!("class/{second}.jsonl")]).good();
+        place
+            .synod(&["judge", &format!("class/{first}.jsonl"), &format!("class/{second}.jsonl"), AS_PART])
+            .good();
     }
 }

@@ -1,7 +1,7 @@
 //! Tests how `synod judge` reads its input: encodings, limits, very large indexes and directories.
 
 use crate::common::program::{ProcessOutput, run};
-use crate::judge::{HEADER, judge, state, student};
+use crate::judge::{AS_PART, HEADER, judge, state, student};
 use crate::judge_missing_lines::verdict_of;
 use serde_json::{Value, json};
 
@@ -128,7 +128,7 @@ fn a_follower_may_catch_up_over_a_huge_distance_even_in_a_pipe() {
     };
     let start = json!({"states": {"b": {"current_term": 1, "log": [{"term": 1}], "commit_index": 1}}});
     let trace = [HEADER.into(), start.to_string(), install(7_000_000_000), install(9_000_000_000)].join("\n");
-    let done = synod(&[], &["judge", "-"], &trace);
+    let done = synod(&[], &["judge", "-", AS_PART], &trace);
     assert!(
         done.code == Some(0) && done.out.starts_with("No violation was found in 3 steps"),
         "{}",
@@ -180,7 +180,7 @@ fn a_directory_may_contain_the_traces_directly() {
         ("d/TestB.log", wrong.as_bytes()),
         ("d/notes.txt", "to do".as_bytes()),
     ];
-    let done = synod(&files, &["judge", "d/"], "");
+    let done = synod(&files, &["judge", "d/", AS_PART], "");
     assert_eq!(
         (done.code, done.out.as_str()),
         (
@@ -238,12 +238,12 @@ fn traces_beside_the_folders_of_students_are_judged_too() {
         ("class/bob.jsonl", wrong.as_bytes()),
     ];
 
-    let done = synod(&files, &["judge", "--json", "class"], "");
+    let done = synod(&files, &["judge", "--json", "class", AS_PART], "");
     let rows: Vec<Value> = serde_json::from_str(&done.out).unwrap();
     let rows: Value = rows.iter().map(|row| json!([row["student"], row["test"], row["verdict"]])).collect();
     assert_eq!((done.code, rows), (Some(1), json!([["ann", "test", "partly"], ["class", "bob", "wrong"]])));
 
-    let table = synod(&files, &["judge", "class"], "").out;
+    let table = synod(&files, &["judge", "class", AS_PART], "").out;
     assert!(table.contains("ann  right (partly checked)\n\nbob  violates"), "{table}");
 }
 

@@ -9,13 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::protocol;
 use synod::session::trace::trace;
 
-/// Every script command that acts on a Raft cluster and spares its disks. `A`, `B` and `C` stand for different nodes.
+/// Every script command that acts on a Raft cluster and spares its disks, some after one that they need. The letters
+/// `A` to `E` stand for different nodes.
 const COMMANDS: [&str; 35] = [
-    "deliver A>B",
-    "drop A>B",
-    "duplicate A>B",
-    "delay A>B",
-    "release A>B",
+    "timeout A; deliver A>B",
+    "timeout A; drop A>B",
+    "timeout A; duplicate A>B",
+    "timeout A; delay A>B",
+    "timeout A; delay A>B; step 5; release A>B",
     "timeout A",
     "write leader x+=1",
     "write A x=1",
@@ -33,8 +34,8 @@ const COMMANDS: [&str; 35] = [
     "kill A",
     "restart all",
     "pause A",
-    "resume A",
-    "partition A,B | C",
+    "pause A; run 60ms; resume A",
+    "partition A,B | C,D,E",
     "isolate A",
     "cut A>B",
     "heal",
@@ -87,12 +88,12 @@ impl Run {
             let command = rng.one_of(&COMMANDS);
             let mut nodes = vec!["n1", "n2", "n3", "n4", "n5"];
             let mut line = String::from(command);
-            for letter in ["A", "B", "C"] {
+            for letter in ["A", "B", "C", "D", "E"] {
                 line = line.replace(letter, nodes.remove(rng.below(nodes.len())));
             }
 
             // The cluster refuses a command that does not fit its state.
-            if session.read(&line, &mut |_| {}).is_ok() {
+            if line.split("; ").all(|line| session.read(line, &mut |_| {}).is_ok()) {
                 commands.insert(command);
             }
             let _ = session.read(rng.one_of(&["step", "step 5", "settle"]), &mut |_| {});

@@ -2,7 +2,7 @@
 
 use crate::common::program::{ProcessOutput, assert_in_order, synod};
 use crate::common::tier::by_tier;
-use crate::judge::judge;
+use crate::judge::{AS_PART, judge};
 use examinee::true_answers;
 use serde_json::Value;
 use shown::{Shown, between, of_sheet};
@@ -200,7 +200,7 @@ fn heavy_each_case_as_json_has_one_right_answer_and_a_trace_that_raft_allows() {
         let answers = case["answers"].as_array().unwrap();
         assert_eq!(answers.iter().filter(|answer| answer["right"] == true).count(), 1, "{line}");
         let trace = format!("{}\n{}\n", case["trace"][0], case["trace"][1]);
-        let done = judge(&[("case", trace)], &["--strict"]);
+        let done = judge(&[("case", trace)], &["--strict", AS_PART]);
         assert_eq!(done.code, Some(0), "{line}\n{}{}", done.out, done.err);
     }
 }

@@ -95,7 +95,7 @@ fn a_record_with_numbers_such_as_1_0_is_judged_like_any_other() {
     place.write("points.jsonl", record);
     place.write("whole.jsonl", record.replace("1.0", "1"));
     place.write("text.jsonl", record.replace("\"voted_for\": \"0\"", "\"voted_for\": \"0.0\""));
-    let judge = |file: &str| place.synod(&["judge", file]);
+    let judge = |file: &str| place.synod(&["judge", file, "--accept=no-leader"]);
     let said = judge("points.jsonl");
     assert_eq!((said.code, said.out.replace("points", "whole")), (Some(0), judge("whole.jsonl").out));
     assert!(judge("text.jsonl").out.contains("`0.0`"), "what stands between quotes stays");

@@ -3,6 +3,7 @@
 use super::verdict::{Judgement, VerdictKind};
 use crate::model::{Datum, Diagnostic, NodeSet, UiText};
 use std::collections::BTreeSet;
+use strum::{IntoStaticStr, VariantArray};
 
 /// Something that the files do not show, and that the verdict depends on.
 #[derive(Clone, Debug, PartialEq)]
@@ -44,8 +45,10 @@ impl Doubt {
 }
 
 /// The user's answer to a [`Doubt`], as a value of `--accept`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
 pub(crate) enum Assumption {
+    #[strum(serialize = "runs")]
     SeparateRuns,
     /// The opposite of [`Assumption::SeparateRuns`].
     OneRun,
@@ -55,31 +58,17 @@ pub(crate) enum Assumption {
 }
 
 impl Assumption {
-    const ALL: [Assumption; 5] = [
-        Assumption::SeparateRuns,
-        Assumption::OneRun,
-        Assumption::MissingNodes,
-        Assumption::NoLeader,
-        Assumption::Members,
-    ];
-
     /// Its name after `--accept`.
     pub fn name(self) -> &'static str {
-        match self {
-            Assumption::SeparateRuns => "runs",
-            Assumption::OneRun => "one-run",
-            Assumption::MissingNodes => "missing-nodes",
-            Assumption::NoLeader => "no-leader",
-            Assumption::Members => "members",
-        }
+        self.into()
     }
 
     /// Reads the values of `--accept`.
     pub fn parse_all(names: &[String]) -> Result<BTreeSet<Assumption>, Diagnostic> {
         let mut accepted = BTreeSet::new();
         for name in names {
-            let Some(assumption) = Assumption::ALL.into_iter().find(|known| known.name() == name) else {
-                let known = Assumption::ALL.map(Assumption::name);
+            let Some(&assumption) = Assumption::VARIANTS.iter().find(|known| known.name() == name) else {
+                let known = Assumption::VARIANTS.iter().map(|known| known.name());
                 return Err(Diagnostic::unknown_word("error.judge-accept", name, known));
             };
             accepted.insert(assumption);
