@@ -8,4 +8,5 @@ mod merge;
 mod placement;
 pub(crate) mod problems;
 mod report;
+pub(crate) mod settlement;
 pub mod verdict;

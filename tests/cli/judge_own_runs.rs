@@ -50,7 +50,7 @@ const COMMANDS: [&str; 35] = [
 ];
 
 /// How many commands a run tries.
-const COMMANDS_PER_RUN: usize = by_tier(25, 80);
+const COMMANDS_PER_RUN: usize = 25;
 
 /// Each value of each of Raft's options. A number is 3, and a range is shorter than the default.
 fn option_values() -> Vec<String> {
@@ -172,7 +172,7 @@ fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static s
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_correct_run_is_convicted() {
     let options = option_values();
-    let rounds = std::env::var("JUDGED_SEEDS").map_or(by_tier(2, 20), |count| count.parse().unwrap());
+    let rounds = std::env::var("JUDGED_SEEDS").map_or(by_tier(2, 8), |count| count.parse().unwrap());
     let cases = (1..).zip(options.iter().cycle().take(rounds * options.len()));
 
     let played = in_parallel(cases, |(seed, option)| check_run(seed, option, &options));

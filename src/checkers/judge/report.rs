@@ -8,9 +8,9 @@
 //! to blame, which may be the sender of its message. A *violation* is a guarantee of Raft that no longer holds, and a
 //! `Reason` names a rule that a step has followed or broken.
 
-use super::doubts::{describe_doubts, likely_result};
 use super::input::TraceNote;
 use super::problems::{Problem, Severity, WrongSteps};
+use super::settlement::{describe_doubts, likely_result};
 use super::verdict::{Judgement, VerdictKind};
 use crate::catalog::{Finding, IrregularStep};
 use crate::conformance::AssumedOrder;

@@ -2,8 +2,8 @@
 
 use super::settling_command;
 use super::students::{Grades, Row};
-use crate::checkers::judge::doubts::Settlement;
 use crate::checkers::judge::problems::Severity;
+use crate::checkers::judge::settlement::Settlement;
 use crate::checkers::judge::verdict::VerdictKind;
 use crate::cli::report::{Failure, Output};
 use crate::i18n::MessageCatalog;
