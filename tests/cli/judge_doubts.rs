@@ -113,6 +113,14 @@ fn files_that_fail_only_as_one_run_are_undecided() {
 }
 
 #[test]
+fn a_run_may_begin_with_elections_that_no_other_node_hears_of() {
+    let mut late = Trace::new(THREE);
+    late.campaign("c", 1, &[]).campaign("c", 2, &[]).campaign("c", 3, &["b"]).lead(&vote("b", "c", 3));
+    let place = place_with(&[("1", late.clone()), ("2", late)]);
+    assert_confirmed(&place, &["1", "2"], "--accept runs", 0);
+}
+
+#[test]
 fn a_run_may_go_on_in_further_files_and_have_other_nodes() {
     let mut rest = election("a", 1);
     rest.line("a", json!({"kind": "restart"}), &follower(1, Some("a"))).lines.drain(1..4);
