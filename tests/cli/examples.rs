@@ -38,6 +38,6 @@ fn the_log_in_the_help_is_judged() {
         let lines: Vec<&str> = help.lines().filter(|line| line.starts_with("  {\"")).collect();
         std::fs::write(folder.path().join("run"), lines.join("\n")).unwrap();
         let said = synod(&["judge", "run", "--json"]);
-        assert!(lines.len() == 3 && said.contains(r#""right": true"#), "{said}");
+        assert!(lines.len() == 4 && said.contains(r#""right": true"#), "{said}");
     }
 }
