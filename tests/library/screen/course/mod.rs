@@ -27,6 +27,7 @@ pub mod shared_keys;
 mod shown_parts;
 mod solution_offer;
 mod stated_causes;
+mod students;
 pub mod true_labels;
 mod verdicts;
 mod written_hints;
