@@ -196,6 +196,62 @@ fn a_students_downloads_are_merged() {
     assert_in_order(&report(&place, &["--lessons", "quorum,paxos-duel,one-server"]), &["eve", "2 of 3"]);
 }
 
+/// A class with these files, which may be in subdirectories.
+fn with_files(files: &[(&str, &str)]) -> Place {
+    let place = Place::new();
+    for (file, text) in files {
+        let path = place.path("class").join(file);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    }
+    place
+}
+
+#[test]
+fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_answer() {
+    let first = progress(&[("kill-a-leader", true, &[("one-back", "any", false)])]);
+    let later =
+        progress(&[("kill-a-leader", true, &[("one-back", "old-leader", true)]), ("quorum", true, &[])]);
+    let (first, later, later_json) = (first.text(), later.text(), json!(later).to_string());
+    let backup = progress(&[("one-server", true, &[])]).text();
+
+    for [first_file, later_file] in [
+        ["bob-week1.toml", "bob-week2.toml"],
+        ["week1/progress.toml", "week2/progress.toml"],
+        ["week9.toml", "Week10.toml"],
+        ["week9/a/b/c/progress.toml", "week10/progress.toml"],
+        ["progress.toml", "a.toml"],
+        ["progress.toml", "laptop/progress.toml"],
+        ["a.txt", "b.json"],
+    ] {
+        let place = with_files(&[
+            (&format!("bob/{first_file}"), &first),
+            (&format!("bob/{later_file}"), if later_file.ends_with("json") { &later_json } else { &later }),
+            ("bob/progress.backup-1.toml", &backup),
+            ("bob/old/progress.damaged-2.toml", &backup[..40]),
+            ("bob/settings.toml", "schema = 1"),
+            ("bob/lesson.toml", own_lesson()),
+            ("bob/progress-notes.md", "[lessons](lessons.md)"),
+        ]);
+        let bob = &as_json(&place, &[])["students"][0];
+        let figures = ["finished", "right", "corrected", "error"].map(|name| &bob[name]);
+        assert_eq!(json!(figures), json!([2, 0, 1, null]), "{first_file}");
+    }
+}
+
+#[test]
+fn a_damaged_file_is_reported_beside_the_results_of_the_others() {
+    let whole = progress(&[("quorum", true, &[])]).text();
+    let newer = whole.replace("schema = 1", "schema = 2");
+    for (file, text) in [("week2.toml", &whole[..40]), ("progress (1).toml", ""), ("week2.toml", &newer)] {
+        let place = with_files(&[("bob/week1.toml", &whole), (&format!("bob/{file}"), text)]);
+        let bob = &as_json(&place, &[])["students"][0];
+        assert!(bob["finished"] == 1 && bob["error"].as_str().unwrap().contains(file), "{bob}");
+        assert_in_order(&report(&place, &[]), &["bob", "1 of 1", file]);
+        assert_in_order(&report(&place, &["--csv"]), &["\nbob,1,1,", "finished,", file]);
+    }
+}
+
 /// A class in which Ann has these results.
 fn with_ann(progress: &Progress) -> Place {
     let place = Place::new();
@@ -273,4 +329,36 @@ fn the_manual_explains_every_column_of_both_kinds_of_csv() {
             assert!(manual.contains(&format!("`{column}`")), "{column}");
         }
     }
+}
+
+#[test]
+fn a_guess_in_an_own_lesson_is_not_scored_without_its_file() {
+    let place = Place::new();
+    place.write("own.toml", include_str!("../fixtures/every-task.toml"));
+    place.fed(&["learn", "--plain", "own.toml"], "1\n1\n").good();
+
+    let own = place.synod(&["progress"]).good();
+    assert!(own.contains("0 of 1 answer correct  1 guess not scored"), "{own}");
+    let answers = place.synod(&["progress", "--csv"]).good();
+    assert_in_order(&answers, &["hunch,yes,true,false,0,true\n", "majority,no,false,false,0,false\n"]);
+    assert_in_order(
+        &Place::new().synod(&["progress", place.path("").to_str().unwrap()]).good(),
+        &["0 of 1  ", "0 of 1"],
+    );
+}
+
+#[test]
+fn lessons_takes_a_mission_and_counts_it_once() {
+    let mut ann = progress(&[("raft-commit", true, &[("lost-answer", "done", false)])]);
+    ann.lessons.get_mut("raft-commit").unwrap().hints.extend([("both-sides".into(), 2), ("old".into(), 1)]);
+    let place = with_ann(&ann);
+    let csv = |lessons| report(&place, &["--csv", "--lessons", lessons]);
+
+    let mission = csv("raft-commit/both-sides");
+    assert_in_order(
+        &mission,
+        &["questions,raft-commit/both-sides,", "\nann,0,1,0,0,0,begun,,0,0,0,1,0,0,2\n"],
+    );
+    assert_eq!(csv("raft-commit/both-sides,raft-commit"), csv("raft-commit"));
+    place.synod(&["progress", "class", "--lessons", "raft-commit/lost-answer"]).refused();
 }

@@ -6,9 +6,10 @@ use crossterm::event::{KeyCode, KeyEvent};
 use proptest::prelude::*;
 use std::path::Path;
 use std::process::Output;
+use std::sync::Arc;
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
-use synod::teaching::lesson::library;
+use synod::teaching::lesson::{Lesson, Runner, library};
 use synod::teaching::practice::{Mastery, MasteryByRule};
 use synod::teaching::progress::record::{LessonRecord, Progress};
 use synod::tui::app::{State, update};
@@ -255,5 +256,50 @@ fn escape_codes_in_the_file_are_not_printed() {
         let output = progress(folder.path(), arguments);
         let printed = String::from_utf8(output.stdout).unwrap();
         assert!(printed.contains("red") && !printed.contains(['\u{1b}', '\u{9b}']), "{printed:?}");
+    }
+}
+
+#[test]
+fn an_own_lesson_keeps_its_furthest_task_in_two_windows_and_after_a_revision() {
+    let text = include_str!("../fixtures/every-task.toml");
+    let folder = tempfile::tempdir().unwrap();
+    let mut stores = [0, 1].map(|_| Progress::open(Some(folder.path())).0);
+    let mut visit = |window: usize, text: &str, task: &str| {
+        let lesson = Arc::new(Lesson::parse(text.as_bytes()).unwrap());
+        let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
+        runner.go_to(lesson.task(task).unwrap());
+        stores[window].save_lesson(&lesson.record_name(), runner.record());
+        stored(folder.path()).lessons[&lesson.record_name()].task.clone().unwrap()
+    };
+
+    assert_eq!(
+        [visit(0, text, "stop"), visit(1, text, "hunch"), visit(1, text, "alone")],
+        ["stop", "stop", "alone"]
+    );
+    // The stored task no longer exists.
+    assert_eq!(visit(0, &text.replace("\"alone\"", "\"single\""), "hunch"), "hunch");
+}
+
+#[test]
+fn goals_that_were_reached_by_hand_outlast_a_play_without_credit() {
+    let with_mission = |fields: &str| {
+        let mission = format!("[lessons.raft-commit.mission-both-sides]\n{fields}");
+        Progress::parse(&Progress::default().text().replace("[lessons]", &mission)).unwrap()
+    };
+    let by_hand = with_mission("moves = ['a']\nplay = 0\nreached = 2");
+
+    for (other, reached) in [
+        ("moves = []\nplay = 1\nreached = 0", 2),
+        ("moves = ['b']\nplay = 0\nreached = 4\nplayed_after = 0\nplayed_ending = true", 2),
+        ("moves = ['b']\nplay = 0\nreached = 3\nplayed_after = 1\nown_goals = 1", 2),
+        ("moves = ['b']\nplay = 0\nreached = 3\nplayed_after = 2\nown_goals = 2", 3),
+    ] {
+        for [mut receiver, giver] in
+            [[by_hand.clone(), with_mission(other)], [with_mission(other), by_hand.clone()]]
+        {
+            receiver.merge(giver);
+            let mission = &receiver.lessons["raft-commit"].others["mission-both-sides"];
+            assert_eq!(mission["reached"].as_integer(), Some(reached), "{other}");
+        }
     }
 }

@@ -1,6 +1,7 @@
 //! Lessons of a teacher that have the same id: a record follows a new title, but does not pass to another lesson.
 
 use crate::commands::Place;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use synod::teaching::progress::record::{LessonRecord, Progress};
 
@@ -91,4 +92,89 @@ fn the_class_report_does_not_count_one_week_for_another() {
             place.synod(&["progress", "state/progress.toml", "--lessons", "lesson.toml", "--json"]).good();
         assert_eq!(report.contains(r#""status": "finished""#), is_counted, "{report}");
     }
+}
+
+const EVERY_TASK: &str = include_str!("../fixtures/every-task.toml");
+/// The input that finishes that lesson with right answers and a hint in each exercise and mission.
+const ALL_RIGHT: &str = "1\n2\nhint\ncrash n3\nhint\ncrash n2\nrestart n2\ncrash n3\n1\nhint\ncrash n2\n";
+
+/// The status, and the counts of right answers, missions, exercises and hints in the report on one lesson file.
+fn results(place: &Place, file: &str) -> Value {
+    let report = place.synod(&["progress", "--lessons", file, "--json"]).good();
+    let lesson = &serde_json::from_str::<Value>(&report).unwrap()["students"][0]["lessons"][0];
+    ["status", "right", "solved", "exercises_solved", "hints"]
+        .iter()
+        .map(|name| lesson[name].clone())
+        .collect()
+}
+
+fn after_every_task() -> Place {
+    let place = Place::new();
+    place.write("week1.toml", EVERY_TASK);
+    place.fed(&["learn", "--plain", "week1.toml"], ALL_RIGHT).good();
+    place
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn under_another_title_only_the_results_of_unchanged_tasks_count() {
+    let whole = json!(["finished", 2, 1, 2, 3]);
+    for (text, expected) in [
+        ("Three nodes keep", whole.clone()),
+        ("Is one crash", json!(["begun", 2, 1, 2, 3])),
+        ("Are two nodes", json!(["begun", 1, 1, 2, 3])),
+        ("Stop the last", json!(["begun", 2, 1, 1, 2])),
+        ("Stop the followers", json!(["begun", 2, 0, 2, 2])),
+        ("Stop n2 in", json!(["begun", 2, 1, 1, 2])),
+    ] {
+        let place = after_every_task();
+        let corrected = EVERY_TASK.replace(text, &format!("New! {text}"));
+        place.write("corrected.toml", &corrected);
+        place.write("week2.toml", corrected.replace("Week 1", "Week 2"));
+        assert_eq!(results(&place, "corrected.toml"), whole, "under the same title: {text}");
+        assert_eq!(results(&place, "week2.toml"), expected, "{text}");
+
+        place.synod(&["learn", "--plain", "week2.toml"]).good();
+        assert_eq!(results(&place, "week2.toml"), expected, "once it is opened: {text}");
+        assert_eq!(results(&place, "week1.toml"), whole, "the first week keeps its results: {text}");
+    }
+}
+
+#[test]
+fn a_new_question_under_a_new_title_gets_its_own_first_answer() {
+    let place = after_every_task();
+    place.write(
+        "week2.toml",
+        EVERY_TASK.replace("Week 1", "Week 2").replace("Are two nodes", "Are both nodes"),
+    );
+    place.fed(&["learn", "--plain", "week2.toml"], "1\n1\n").good();
+    assert_eq!([&results(&place, "week1.toml")[1], &results(&place, "week2.toml")[1]], [2, 1]);
+}
+
+#[test]
+fn a_copy_of_a_built_in_lesson_takes_no_answer_to_another_question() {
+    let place = Place::new();
+    let finish = ["learn", "--plain", "raft-commit", "--task", "lost-answer"];
+    place.fed(&finish, "2\n").good();
+    place.synod(&["learn", "--plain", "raft-commit", "--task", "disk"]).good();
+
+    let copy = include_str!("../../lessons/raft/raft-commit.toml").replace("Lost replies and", "Week 2:");
+    place.write("same.toml", &copy);
+    place.write("other.toml", copy.replace("still disappear?", "be withdrawn?"));
+    assert_eq!(results(&place, "same.toml"), json!(["finished", 1, 0, 0, 0]));
+    assert_eq!(results(&place, "other.toml"), json!(["new", 0, 0, 0, 0]));
+}
+
+#[test]
+fn an_import_under_the_earlier_title_counts_for_the_renamed_lesson() {
+    let place = Place::new();
+    place.write("renamed.toml", EVERY_TASK.replace("Week 1", "Majorities"));
+    place.synod(&["learn", "--plain", "renamed.toml"]).good();
+    place.write("other.toml", after_every_task().read("state/progress.toml"));
+    place.synod(&["progress", "import", "other.toml"]).good();
+    assert_eq!(results(&place, "renamed.toml"), json!(["finished", 2, 1, 2, 3]));
+
+    let records = open(&place, &place.read("renamed.toml"));
+    assert_eq!(Vec::from_iter(records.keys()), ["every-task/majorities"]);
+    assert!(records["every-task/majorities"].finished);
 }
