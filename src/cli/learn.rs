@@ -199,7 +199,7 @@ fn open_chapter(folder: &Path, settings: &Settings) -> Result<LoadedLesson, Fail
 }
 
 fn is_finished(lesson: &Lesson, progress: &Progress) -> bool {
-    progress.name_of(lesson).is_some_and(|name| progress.lessons[name].finished)
+    progress.record_of(lesson).is_some_and(|record| record.finished)
 }
 
 /// Loads a lesson by its id or its file name. Of the faults in a file, only the first is reported.

@@ -228,14 +228,15 @@ fn a_guess_in_a_built_in_lesson_is_listed_only_in_json_and_csv() {
 
 #[test]
 fn a_guess_in_a_teachers_lesson_is_stored_but_not_scored() {
-    let place = crate::commands::Place::new();
     let source = include_str!("../../lessons/agree/one-server.toml").replace("one-server", "my-own");
     for (file, guess, has_score) in [("guess.toml", "guess = true", false), ("question.toml", "", true)] {
+        let place = crate::commands::Place::new();
         place.write(file, source.replace("guess = true", guess));
         place.fed(&["learn", "--plain", file, "--task", "good-year"], "1\n").good();
 
         let ending = place.synod(&["learn", "--plain", file, "--task", "consensus"]).good();
         assert_eq!(ending.contains("Your score"), has_score, "{ending}");
-        assert!(place.synod(&["progress"]).good().contains("0 of 1 answer correct"));
+        let score = if has_score { "0 of 1 answer correct" } else { "1 guess not scored" };
+        assert!(place.synod(&["progress"]).good().contains(score));
     }
 }

@@ -13,8 +13,7 @@ const EARLY_QUESTIONS: &str = include_str!("../../../assets/curriculum/early-que
 
 impl LessonRecord {
     fn offered(&self) -> Option<Vec<&str>> {
-        let ids = self.others.get(OFFERED)?.as_array()?;
-        Some(ids.iter().filter_map(toml::Value::as_str).collect())
+        self.list(OFFERED)
     }
 
     /// Lists the questions among the tasks that lie ahead of the learner.

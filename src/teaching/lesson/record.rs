@@ -37,6 +37,9 @@ pub struct LearnerAnswer {
     pub option: String,
     /// Whether it was correct.
     pub right: bool,
+    /// Whether the question was a guess. Releases up to 0.17 did not record that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guess: Option<bool>,
     /// Keys written by other versions, which are preserved.
     #[serde(flatten)]
     pub others: toml::Table,
@@ -46,6 +49,8 @@ pub struct LearnerAnswer {
 const CORRECTED: &str = "corrected";
 /// With the id of a task, the key that marks an exercise as solved. Missions have [their own](solved_key).
 const EXERCISE_PREFIX: &str = "exercise-";
+/// With the id of a task, the key of a [saved mission](super::mission::saved::SavedMission).
+pub(crate) const MISSION_PREFIX: &str = "mission-";
 
 impl LearnerAnswer {
     pub(crate) fn is_corrected(&self) -> bool {
@@ -60,12 +65,37 @@ impl LearnerAnswer {
 }
 
 impl LessonRecord {
+    /// The list of ids under one of the other keys.
+    pub(super) fn list(&self, key: &str) -> Option<Vec<&str>> {
+        let ids = self.others.get(key)?.as_array()?;
+        Some(ids.iter().filter_map(toml::Value::as_str).collect())
+    }
+
     /// Adds a later answer. The first one stays, and counts as corrected if the later one is right.
     pub(crate) fn add_answer(&mut self, task: &str, later: &LearnerAnswer) {
         let first = self.answers.entry(task.into()).or_insert_with(|| later.clone());
+        first.guess = first.guess.max(later.guess);
         if later.right || later.is_corrected() {
             first.mark_corrected();
         }
+    }
+
+    /// Whether the answer to this question says that it was a guess.
+    pub(crate) fn has_guessed(&self, question: &str) -> bool {
+        self.answers.get(question).is_some_and(|answer| answer.guess == Some(true))
+    }
+
+    /// Whether the learner has had a hint or reached a goal in some exercise or mission.
+    pub(crate) fn has_acted(&self) -> bool {
+        !self.hints.is_empty() || self.others.keys().any(|key| task_of_key(key).is_some())
+    }
+
+    /// Removes the results of each task whose id is not accepted.
+    pub(crate) fn retain_tasks(&mut self, accepts: impl Fn(&str) -> bool) {
+        self.answers.retain(|task, _| accepts(task));
+        self.hints.retain(|task, _| accepts(task));
+        self.others.retain(|key, _| task_of_key(key).is_none_or(&accepts));
+        self.best = self.best.filter(|_| accepts("goal"));
     }
 
     /// The ids of the missions that the learner has solved. Revealing a solution does not count.
@@ -90,7 +120,12 @@ impl LessonRecord {
 
     /// Records an answer, replacing any earlier one for this task.
     pub fn answer(&mut self, task: &str, option: &str, right: bool) {
-        let answer = LearnerAnswer { option: option.into(), right, others: toml::Table::new() };
+        let answer = LearnerAnswer { option: option.into(), right, ..LearnerAnswer::default() };
         self.answers.insert(task.into(), answer);
     }
+}
+
+/// The id of the task whose result a record keeps under this key, if the key is about one task.
+fn task_of_key(key: &str) -> Option<&str> {
+    [EXERCISE_PREFIX, MISSION_PREFIX, &solved_key("")].into_iter().find_map(|prefix| key.strip_prefix(prefix))
 }

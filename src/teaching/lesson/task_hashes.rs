@@ -1,7 +1,8 @@
-//! Tells a lesson with a new title from another lesson that was made from the same template.
+//! What a record says about the tasks of a teacher's lesson, whose file is not at hand when records are merged.
 //!
-//! The record of a lesson that is not built in has a hash of each task's text, by the id of the task. The hashes are
-//! stored, so the way in which they are computed must never change.
+//! It has the order of the tasks, and a hash of each task's text by the id of the task. The hashes tell a lesson with a
+//! new title from another lesson that was made from the same template. They are stored, so the way in which they are
+//! computed must never change.
 
 use super::format::{Lesson, Task};
 use super::record::LessonRecord;
@@ -9,32 +10,56 @@ use siphasher::sip::SipHasher24;
 
 /// The key of the hashes in a record.
 const TASK_HASHES: &str = "task_hashes";
+/// The key of the ids of all tasks, in order.
+const TASK_ORDER: &str = "task_order";
 
 impl LessonRecord {
-    /// Stores the hashes of a lesson, unless synod includes it.
-    pub(super) fn note_texts(&mut self, lesson: &Lesson) {
+    /// Notes which answers are guesses. Also stores the order and the hashes of the tasks, unless synod includes the
+    /// lesson.
+    pub(super) fn note_tasks(&mut self, lesson: &Lesson) {
+        for (question, answer) in &mut self.answers {
+            answer.guess = Some(lesson.is_guess(question));
+        }
+
         let is_incident = lesson.file.released_names.get().is_some();
         if is_incident || lesson.record_name() == *lesson.id.get_ref() {
             return;
         }
 
+        let ids: Vec<&str> = lesson.tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
+        self.others.insert(TASK_ORDER.into(), ids.into());
+        self.note_hashes(lesson);
+    }
+
+    pub(crate) fn note_hashes(&mut self, lesson: &Lesson) {
         let hashes = task_hashes(lesson);
         if !hashes.is_empty() {
             self.others.insert(TASK_HASHES.into(), hashes.into());
         }
     }
 
-    /// Whether the lesson has more than half of the texts that the learner has seen; `None` without hashes.
-    pub(crate) fn has_texts_of(&self, lesson: &Lesson) -> Option<bool> {
-        let stored = self.others.get(TASK_HASHES)?.as_table()?;
+    /// The ids of the tasks in order, as of the learner's last visit.
+    pub(crate) fn task_order(&self) -> Option<Vec<&str>> {
+        self.list(TASK_ORDER)
+    }
 
+    /// Takes over the order of the tasks from the record of a later visit, if that has one.
+    pub(crate) fn update_task_order(&mut self, visit: &LessonRecord) {
+        if let Some(order) = visit.others.get(TASK_ORDER) {
+            self.others.insert(TASK_ORDER.into(), order.clone());
+        }
+    }
+
+    /// The number of tasks that have a hash; `None` without hashes.
+    pub(crate) fn hash_count(&self) -> Option<usize> {
+        Some(self.others.get(TASK_HASHES)?.as_table()?.len())
+    }
+
+    /// Whether the learner has seen a task with this id and this text.
+    pub(crate) fn has_text_of(&self, task: &Task) -> bool {
+        let stored = self.others.get(TASK_HASHES).and_then(|hashes| hashes.get(task.id.get_ref())?.as_str());
         // A translation may have put another language first.
-        let has_stored_text = |task: &&Task| {
-            let stored_hash = stored.get(task.id.get_ref()).and_then(toml::Value::as_str);
-            task.text.all().any(|(_, text)| stored_hash == Some(&hash(text.source.get_ref())))
-        };
-        let matching = lesson.tasks.iter().filter(has_stored_text).count();
-        Some(2 * matching > stored.len())
+        task.text.all().any(|(_, text)| stored == Some(&hash(text.source.get_ref())))
     }
 }
 

@@ -1,35 +1,117 @@
-//! Finds the record of a lesson by name.
+//! Finds the record of a lesson, even under an earlier title.
 //!
 //! The record name of an external lesson includes its title because two teachers may choose the same id.
 //! However, titles change, and version 0.2.0 used the id alone. A record is therefore also matched by its id
 //! and the texts of its tasks, or by the ids of its tasks if it is too old to have hashes of the texts.
+//!
+//! A lesson with a new title may also be a copy with other questions. So a result carries over only to a task with the
+//! same text, and the earlier record stays unless all of it does.
 
+use super::merge::merge_visit;
 use super::record::{END, LessonRecord, Progress, lesson_id};
-use crate::teaching::lesson::Lesson;
+use crate::teaching::lesson::format::TaskKind;
+use crate::teaching::lesson::{Lesson, library};
+use std::collections::BTreeSet;
+
+/// A record under another name whose results count for a lesson.
+pub(super) struct EarlierRecord {
+    name: String,
+    /// The results that count.
+    carried: LessonRecord,
+    /// Whether the lesson has only been renamed, so that no other one needs the record.
+    is_renamed: bool,
+    /// The number of tasks with the same text; `None` without hashes. Texts are better evidence than ids.
+    same_texts: Option<usize>,
+}
 
 impl Progress {
-    /// The name of a lesson's record: the current one, one with an earlier title, or the id alone.
-    pub(crate) fn name_of(&self, lesson: &Lesson) -> Option<&str> {
-        let current_name = lesson.record_name();
-        if let Some((name, _)) = self.lessons.get_key_value(&current_name) {
-            return Some(name);
+    /// The results that count for a lesson, under its present name and under an earlier one.
+    pub(crate) fn record_of(&self, lesson: &Lesson) -> Option<LessonRecord> {
+        let name = lesson.record_name();
+        let own = self.lessons.get(&name).cloned();
+        match self.earlier_record(lesson) {
+            Some(earlier) => Some(merge_visit(&name, own.unwrap_or_default(), earlier.carried)),
+            None => own,
         }
+    }
 
+    /// Stores all results that count for a lesson under its present name.
+    pub(super) fn carry_over(&mut self, lesson: &Lesson) {
+        let (Some(earlier), Some(record)) = (self.earlier_record(lesson), self.record_of(lesson)) else {
+            return;
+        };
+        self.lessons.insert(lesson.record_name(), record);
+
+        if earlier.is_renamed {
+            self.lessons.remove(&earlier.name);
+            if self.latest == Some(earlier.name) {
+                self.latest = Some(lesson.record_name());
+            }
+        }
+    }
+
+    /// The record under another name that fits a lesson best.
+    pub(super) fn earlier_record(&self, lesson: &Lesson) -> Option<EarlierRecord> {
         // A built-in lesson is recorded under its id, and has no other name.
-        let id = lesson.id.get_ref();
+        let (current_name, id) = (lesson.record_name(), lesson.id.get_ref());
         if current_name == *id {
             return None;
         }
 
-        let with_id = self.lessons.iter().filter(|(name, _)| lesson_id(name) == id);
-        let matching = with_id.filter_map(|(name, record)| {
-            let has_texts = record.has_texts_of(lesson);
-            has_texts.unwrap_or_else(|| has_tasks_of(record, lesson)).then_some((has_texts.is_some(), name))
-        });
+        let others = self.lessons.iter().filter(|(name, _)| lesson_id(name) == id && **name != current_name);
+        let matching = others.filter_map(|(name, record)| EarlierRecord::matching(name, record, lesson));
 
-        // Texts are better evidence than ids. The bare id sorts first, so a name with a title is preferred.
-        let (_, name) = matching.max()?;
-        Some(name)
+        // Beside a record of its own, a lesson takes only one that an import has brought under its earlier title.
+        let has_own_record = self.lessons.contains_key(&current_name);
+        let usable = matching
+            .filter(|earlier| !has_own_record || (earlier.is_renamed && earlier.same_texts.is_some()));
+
+        // The bare id comes first, so among equals a name with a title is preferred.
+        usable.max_by_key(|earlier| earlier.same_texts)
+    }
+}
+
+impl EarlierRecord {
+    /// `None` unless the lesson has more than half of the texts that the learner has seen, or else half of the ids.
+    fn matching(name: &str, record: &LessonRecord, lesson: &Lesson) -> Option<EarlierRecord> {
+        let mut record = record.clone();
+        let built_in = library::library().iter().find(|card| card.id == name).map(|card| card.lesson());
+        // The record of a built-in lesson stores no hashes.
+        if let Some(original) = built_in.as_ref().filter(|original| has_tasks_of(&record, original)) {
+            record.note_hashes(original);
+        }
+
+        let name = name.to_string();
+        let Some(seen_texts) = record.hash_count() else {
+            let is_renamed = built_in.is_none();
+            return has_tasks_of(&record, lesson).then_some(EarlierRecord {
+                name,
+                carried: record,
+                is_renamed,
+                same_texts: None,
+            });
+        };
+
+        let same_tasks = lesson.tasks.iter().filter(|task| record.has_text_of(task));
+        let same_ids: BTreeSet<&str> = same_tasks.map(|task| task.id.get_ref().as_str()).collect();
+        if 2 * same_ids.len() <= seen_texts {
+            return None;
+        }
+
+        let mut carried = record.clone();
+        carried.retain_tasks(|task| same_ids.contains(task));
+        let first_new =
+            lesson.tasks.iter().position(|task| task.kind != TaskKind::Read && !record.has_text_of(task));
+        if let Some(first_new) = first_new {
+            carried.finished = false;
+            carried.known = false;
+            // A learner who was past that task starts over, and keeps the other results.
+            carried.task.take_if(|task| lesson.task(task).is_none_or(|index| index > first_new));
+        }
+
+        let is_renamed = built_in.is_none() && first_new.is_none() && carried == record;
+        carried.note_hashes(lesson);
+        Some(EarlierRecord { name, carried, is_renamed, same_texts: Some(same_ids.len()) })
     }
 }
 

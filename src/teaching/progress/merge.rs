@@ -1,8 +1,10 @@
-//! Merges two copies of a learner's progress, so that neither loses a result.
+//! Merges two copies of a learner's progress. The better of each result stays, in any order, except that a question
+//! keeps its first answer.
 
 use super::record::{END, LessonRecord, Progress, lesson_id};
 use crate::teaching::lesson::library;
-use crate::teaching::lesson::mission::saved::is_further_mission;
+use crate::teaching::lesson::mission::saved::{better_mission, is_further_mission};
+use crate::teaching::lesson::record::MISSION_PREFIX;
 use crate::teaching::practice::{Mastery, MasteryByRule};
 
 impl Progress {
@@ -30,11 +32,27 @@ impl Progress {
     }
 }
 
+impl LessonRecord {
+    /// Adds the results of a mission or a question that was opened without the rest of its lesson.
+    pub(super) fn add_lone_task(&mut self, attempt: &LessonRecord) {
+        // Without a position, the merge needs no name by which to find the order of the tasks.
+        let visit = LessonRecord { task: None, finished: false, ..attempt.clone() };
+        *self = merge_visit("", visit, std::mem::take(self));
+    }
+}
+
 /// Merges two records of a lesson. `preferred` decides where neither is further along.
-pub(super) fn merge_lesson(name: &str, preferred: LessonRecord, other: LessonRecord) -> LessonRecord {
+pub(super) fn merge_lesson(name: &str, mut preferred: LessonRecord, mut other: LessonRecord) -> LessonRecord {
+    // Questions that were offered only in the other copy came too late for a learner who has finished the lesson.
+    match (preferred.finished, other.finished) {
+        (true, false) => other = other.without_offered(),
+        (false, true) => preferred = preferred.without_offered(),
+        _ => {}
+    }
+
     let mut merged = preferred;
     merged.merge_offered(&other);
-    if is_further(name, other.task.as_deref(), merged.task.as_deref()) {
+    if is_further(name, &other, &merged) {
         merged.task = other.task;
     }
 
@@ -51,9 +69,11 @@ pub(super) fn merge_lesson(name: &str, preferred: LessonRecord, other: LessonRec
         merged.add_answer(&task, &answer);
     }
     for (key, value) in other.others {
-        if merged.others.get(&key).is_none_or(|kept| is_further_mission(&key, &value, kept)) {
-            merged.others.insert(key, value);
-        }
+        let value = match merged.others.remove(&key) {
+            Some(kept) if key.starts_with(MISSION_PREFIX) => better_mission(kept, value),
+            kept => kept.unwrap_or(value),
+        };
+        merged.others.insert(key, value);
     }
     merged
 }
@@ -63,17 +83,26 @@ pub(super) fn merge_visit(name: &str, mut visit: LessonRecord, mut stored: Lesso
     if stored.finished {
         visit = visit.without_offered();
     }
+    visit.merge_offered(&stored);
+    stored.update_task_order(&visit);
+
     for (task, answer) in std::mem::take(&mut visit.answers) {
         stored.add_answer(&task, &answer);
     }
+
+    // Here the plays of a mission were counted together, so the learner's latest one stays even if it is not the best.
+    visit.others.retain(|key, value| {
+        !stored.others.get(key).is_some_and(|kept| is_further_mission(key, kept, value))
+    });
+    stored.others.retain(|key, _| !(key.starts_with(MISSION_PREFIX) && visit.others.contains_key(key)));
     merge_lesson(name, visit, stored)
 }
 
-/// Whether `task` comes after `other`. The order of tasks is known only for the lessons that synod includes.
-fn is_further(record_name: &str, task: Option<&str>, other: Option<&str>) -> bool {
-    let Some(task) = task else { return false };
-    let Some(other) = other else { return true };
-    if task == other || other == END {
+/// Whether the current task of `record` comes after that of `other`. A task that no longer exists comes first.
+fn is_further(record_name: &str, record: &LessonRecord, other: &LessonRecord) -> bool {
+    let Some(task) = record.task.as_deref() else { return false };
+    let Some(other_task) = other.task.as_deref() else { return true };
+    if task == other_task || other_task == END {
         return false;
     }
     if task == END {
@@ -81,15 +110,20 @@ fn is_further(record_name: &str, task: Option<&str>, other: Option<&str>) -> boo
     }
 
     // Parsing a whole lesson at every save would delay the keys.
-    if let Some(card) = library::library().iter().find(|card| card.id == record_name) {
-        let ids = card.task_ids();
+    let card = library::library().iter().find(|card| card.id == record_name);
+    let orders = [card.map(|card| card.task_ids()), other.task_order(), record.task_order()];
+
+    // The records may be from two versions of a teacher's lesson, of which only one has both tasks.
+    let mut orders = orders.iter().flatten();
+    let with_both = orders.clone().find(|ids| ids.contains(&task) && ids.contains(&other_task));
+    if let Some(ids) = with_both.or_else(|| orders.next()) {
         let position = |task| ids.iter().position(|id| *id == task);
-        return position(task) > position(other);
+        return position(task) > position(other_task);
     }
 
     // An incident has no card.
     let Ok(lesson) = library::lesson(lesson_id(record_name)) else { return false };
-    lesson.record_name() == record_name && lesson.task(task) > lesson.task(other)
+    lesson.record_name() == record_name && lesson.task(task) > lesson.task(other_task)
 }
 
 /// Takes the streak from the copy that was practiced last, but only a mistake on a later day ends a mastery. The copies

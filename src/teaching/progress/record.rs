@@ -139,6 +139,18 @@ pub(crate) fn lesson_id(record_name: &str) -> &str {
     record_name.split_once('/').map_or(record_name, |(id, _)| id)
 }
 
+/// Whether a text is meant as progress in TOML or JSON, even if it is damaged or from a newer version.
+pub(crate) fn looks_like_progress(text: &str) -> bool {
+    const TABLES: [&str; 2] = ["[lessons.", "[practice."];
+    const JSON_KEYS: [&str; 2] = ["\"lessons\": {", "\"lessons\":{"];
+
+    if text.starts_with('{') {
+        return JSON_KEYS.iter().any(|key| text.contains(key));
+    }
+    let is_table = |line: &str| line == "[lessons]" || TABLES.iter().any(|table| line.starts_with(table));
+    text.lines().map(str::trim).any(is_table)
+}
+
 /// The error for an invalid file. `cause` is a catalog key.
 fn damaged(cause: &'static str, line: usize) -> UiText {
     UiText::plain(DAMAGED)

@@ -12,26 +12,7 @@ use super::status::{LessonStatus, QuestionId};
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::course;
 use crate::teaching::lesson::library::LessonCard;
-use crate::teaching::lesson::mission::saved::is_further_mission;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
-
-impl LessonRecord {
-    /// Adds the results of a mission or a question that was opened without the rest of its lesson.
-    pub(super) fn add_lone_task(&mut self, attempt: &LessonRecord) {
-        for (key, value) in &attempt.others {
-            if !self.others.get(key).is_some_and(|kept| is_further_mission(key, kept, value)) {
-                self.others.insert(key.clone(), value.clone());
-            }
-        }
-        for (task, count) in &attempt.hints {
-            let seen = self.hints.entry(task.clone()).or_default();
-            *seen = (*count).max(*seen);
-        }
-        for (task, answer) in &attempt.answers {
-            self.add_answer(task, answer);
-        }
-    }
-}
 
 /// The results in one or several lessons.
 #[derive(Clone, Debug, Default)]

@@ -6,7 +6,7 @@
 //! become warnings and never interrupt the learner.
 
 use super::merge::merge_visit;
-use super::record::{LessonRecord, Progress};
+use super::record::{LessonRecord, Progress, looks_like_progress};
 use crate::model::{Diagnostic, ErrorKind, UiText, decoding::decode};
 use crate::storage::files::{self, AtomicFile, File};
 use crate::teaching::lesson::{Lesson, library};
@@ -100,7 +100,7 @@ fn parse_copy(bytes: &[u8], file: &str) -> Result<Progress, Diagnostic> {
         return Ok(progress.upgraded());
     }
 
-    let looks_like_progress = decoded.text.contains("[lessons");
+    let looks_like_progress = looks_like_progress(&decoded.text);
     Progress::read_bytes(bytes).map_err(|error| {
         let error = match error.error_kind {
             Some(ErrorKind::ProgressDamaged) if looks_like_progress => error.reworded("kept.damaged-copy"),
@@ -275,29 +275,10 @@ impl ProgressStore {
         self.failure().or(self.path.as_ref().err())
     }
 
-    /// Finds the record of a lesson that is opened, even under an earlier title, and renames it.
+    /// Gives a lesson that is opened the results that it has under an earlier title.
     pub(crate) fn find(&mut self, lesson: &Lesson) -> Option<UiText> {
-        let new_name = lesson.record_name();
-        let old_name = self.progress.name_of(lesson)?.to_string();
-        if old_name == new_name {
-            return None;
-        }
-
-        // If the old name is also the id of a built-in lesson, the record is copied, so that the built-in one keeps it.
-        let is_shared = library::library().iter().any(|card| card.id == old_name);
-        self.update(|progress| {
-            let Some(record) = progress.lessons.get(&old_name).cloned() else { return };
-            if !is_shared {
-                progress.lessons.remove(&old_name);
-                if progress.latest.as_ref() == Some(&old_name) {
-                    progress.latest = Some(new_name.clone());
-                }
-            }
-
-            // Another window may have begun the lesson under its new name meanwhile.
-            let newer = progress.lessons.remove(&new_name).unwrap_or_default();
-            progress.lessons.insert(new_name.clone(), merge_visit(&new_name, newer, record));
-        })
+        self.progress.earlier_record(lesson)?;
+        self.update(|progress| progress.carry_over(lesson))
     }
 
     /// Reloads, changes and saves the progress. Returns a warning on the first failure.

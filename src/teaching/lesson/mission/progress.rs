@@ -46,6 +46,8 @@ pub(crate) struct MissionProgress {
     pub has_played_ending: bool,
     /// The endings that were reached without a played move, each as the index of its last goal.
     pub own_endings: Vec<usize>,
+    /// The number of goals that the path has reached before its first played move.
+    pub goals_by_hand: usize,
 }
 
 /// What the conditions of one goal remember of the run.
@@ -120,6 +122,7 @@ impl MissionProgress {
             played_moves: Vec::new(),
             has_played_ending: false,
             own_endings: Vec::new(),
+            goals_by_hand: 0,
         };
         progress.open_goal(0, &start_facts, conditions);
         Some(progress)
@@ -173,6 +176,14 @@ impl MissionProgress {
     pub fn endings(&self) -> Vec<usize> {
         let goals = 0..self.mission.goals.len();
         goals.filter(|goal| self.ending_of(*goal) == *goal && self.is_reached(*goal)).collect()
+    }
+
+    /// The number of reached goals that can still earn credit. After a played ending, only whole endings can.
+    pub fn own_goals(&self) -> usize {
+        if !self.has_played_ending {
+            return self.goals_by_hand;
+        }
+        (0..self.mission.goals.len()).filter(|goal| self.own_endings.contains(&self.ending_of(*goal))).count()
     }
 
     /// Whether a played move lies on the path of a run.
@@ -244,6 +255,7 @@ impl MissionProgress {
         let (fork, _) = history.path_between(self.followed, cursor);
         self.go_back(history.depth(fork));
         let reached_at_fork = self.reached;
+        self.goals_by_hand = self.goals_by_hand.min(self.reached_count());
 
         let mut reader = None;
         self.check_up_to(history.depth(cursor), conditions, |step| {
@@ -256,6 +268,9 @@ impl MissionProgress {
             reader.cluster().facts()
         });
         self.followed = cursor;
+        if !self.has_played_move(run) {
+            self.goals_by_hand = self.reached_count();
+        }
 
         if self.reached > reached_at_fork
             && let Some(stretch) = self.stretches.last_mut()

@@ -222,7 +222,7 @@ impl Runner {
         let task_id = if self.is_past_tasks() { "end" } else { self.task().id.get_ref() };
         let finished = self.record.finished || self.is_last_task_done();
         let mut record = LessonRecord { task: Some(task_id.into()), finished, ..self.record.clone() };
-        record.note_texts(&self.lesson);
+        record.note_tasks(&self.lesson);
 
         for (task, progress) in self.lesson.tasks.iter().zip(&self.progress) {
             let attempt = progress.turn.as_ref().map(|turn| &turn.attempt);

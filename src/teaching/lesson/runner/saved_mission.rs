@@ -31,14 +31,17 @@ impl Runner {
             .iter()
             .map(ToString::to_string)
             .collect();
+        let played_after = path.iter().position(|moment| progress.played_moves.contains(moment));
+        let is_played = played_after.is_some() || progress.has_played_ending;
         let saved = SavedMission {
             play: self.progress().mission_play,
             reached: progress.reached,
             early: progress.has_early_ending,
             moves,
-            played_after: path.iter().position(|moment| progress.played_moves.contains(moment)),
+            played_after,
             played_ending: progress.has_played_ending,
             own_endings: if progress.has_played_ending { progress.own_endings.clone() } else { Vec::new() },
+            own_goals: is_played.then(|| progress.own_goals()),
         };
         let task_id = self.lesson.tasks[self.task_index].id.get_ref();
         saved.write(&mut self.record, task_id);
@@ -172,6 +175,7 @@ impl LearnerRun {
 
         progress.played_moves.extend(saved.played_after.and_then(|steps| path.get(steps).or(path.last())));
         progress.has_played_ending = saved.played_ending && progress.kept_goals() > 0;
+        progress.goals_by_hand = saved.own_goals.unwrap_or(progress.reached_count());
         progress.own_endings = progress.endings();
         if progress.has_played_ending {
             progress.own_endings.retain(|ending| saved.own_endings.contains(ending));

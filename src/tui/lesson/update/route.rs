@@ -101,6 +101,8 @@ pub(crate) fn open_alone(state: &mut State, lesson: Arc<Lesson>, task_id: &str) 
     match Runner::new(lesson, state.language) {
         Ok(mut runner) => {
             let task = runner.lesson().task(task_id).unwrap_or_default();
+            let warning = store(state).find(runner.lesson());
+            state.notice = state.notice.take().or(warning);
             if let Some(record) = store(state).lesson(&runner.lesson().record_name()) {
                 runner.resume_missions(record);
             }
