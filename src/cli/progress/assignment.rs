@@ -23,14 +23,19 @@ use std::sync::Arc;
 /// The maximum number of questions listed.
 const MAX_LISTED_QUESTIONS: usize = 12;
 
-/// A lesson of the report.
+/// A lesson of the report, or one of its missions.
+#[derive(Default)]
 pub struct AssignedLesson {
-    /// The lesson's id, or the name of its records if the lesson is unknown.
+    /// The lesson's id, the mission's address, or the name of the records if the lesson is unknown.
     pub id: String,
     /// `None` for a lesson of another version, or for a teacher's own whose file was not named.
     lesson: Option<Arc<Lesson>>,
+    /// The id of the mission, if that is assigned without the rest of its lesson.
+    lone_mission: Option<String>,
     /// The ids of its questions, including guesses. For an unknown lesson, those that some student has answered.
     questions: Vec<String>,
+    /// The ids of the guesses among them. For an unknown lesson, those that some student's answer marks as one.
+    guesses: Vec<String>,
     /// The ids of its missions. For an unknown lesson, those that some student has solved.
     pub missions: Vec<String>,
     /// The same for its exercises.
@@ -44,7 +49,7 @@ pub struct Missed<'a> {
     pub wrong: usize,
     pub answered: usize,
     /// The id of the wrong option that was chosen most often.
-    pub option: &'a str,
+    pub option: String,
 }
 
 impl AssignedLesson {
@@ -62,31 +67,53 @@ impl AssignedLesson {
             }
         }
 
+        let guesses = questions.iter().filter(|id| lesson.is_guess(id)).cloned().collect();
         AssignedLesson {
             id: lesson.id.get_ref().clone(),
             lesson: Some(lesson),
+            lone_mission: None,
             questions,
+            guesses,
             missions,
             exercises,
         }
     }
 
-    /// The lessons that `--lessons` names, in that order and each once.
+    /// The mission of a built-in lesson that has this address in a link, such as `raft-commit/both-sides`.
+    fn of_mission(address: &str) -> Option<AssignedLesson> {
+        let (id, task) = address.split_once('/')?;
+        let (lesson, index) = library::with_task(library::lesson(id).ok()?, task);
+        let index = index.filter(|index| lesson.is_mission(*index))?;
+
+        let mission = lesson.tasks[index].id.get_ref().clone();
+        Some(AssignedLesson {
+            id: format!("{}/{mission}", lesson.id.get_ref()),
+            lesson: Some(lesson),
+            lone_mission: Some(mission.clone()),
+            missions: vec![mission],
+            ..AssignedLesson::default()
+        })
+    }
+
+    /// The lessons that `--lessons` names, in that order and each once. A whole lesson includes its missions.
     pub fn named(names: &[String], class: &[&Progress]) -> Result<Vec<AssignedLesson>, Failure> {
         let mut lessons = Vec::new();
         for name in names.iter().map(|name| name.trim()) {
-            match expand(name)? {
-                Some(sources) => {
-                    for source in sources {
-                        lessons.push(AssignedLesson::of(load_lesson(&source)?.lesson));
-                    }
+            if let Some(sources) = expand(name)? {
+                for source in sources {
+                    lessons.push(AssignedLesson::of(load_lesson(&source)?.lesson));
                 }
-                None => lessons.extend(AssignedLesson::recorded_as(name, class)?),
+            } else if let Some(mission) = AssignedLesson::of_mission(name) {
+                lessons.push(mission);
+            } else {
+                lessons.extend(AssignedLesson::recorded_as(name, class)?);
             }
         }
 
         let mut seen = BTreeSet::new();
-        lessons.retain(|lesson| seen.insert(lesson.record_name()));
+        lessons.retain(|lesson| seen.insert((lesson.record_name(), lesson.lone_mission.clone())));
+        lessons
+            .retain(|lesson| lesson.lone_mission.is_none() || !seen.contains(&(lesson.record_name(), None)));
         Ok(lessons)
     }
 
@@ -122,19 +149,29 @@ impl AssignedLesson {
 
         let records = class.iter().filter_map(|progress| progress.lessons.get(name));
         let questions = distinct(records.clone().flat_map(|record| record.answers.keys().cloned()));
+        let is_guess = |id: &&String| records.clone().any(|record| record.has_guessed(id));
+        let guesses = questions.iter().filter(is_guess).cloned().collect();
         let missions =
             distinct(records.clone().flat_map(|record| record.solved_missions().map(String::from)));
         let exercises = distinct(records.flat_map(|record| record.solved_exercises().map(String::from)));
-        AssignedLesson { id: name.into(), lesson: None, questions, missions, exercises }
+        AssignedLesson {
+            id: name.into(),
+            lesson: None,
+            lone_mission: None,
+            questions,
+            guesses,
+            missions,
+            exercises,
+        }
     }
 
     fn record_name(&self) -> String {
         self.lesson.as_ref().map_or_else(|| self.id.clone(), |lesson| lesson.record_name())
     }
 
-    /// Whether students are told that a question is not scored. Only the lesson says so, and not its records.
+    /// Whether students are told that a question is not scored.
     pub fn is_guess(&self, question: &str) -> bool {
-        self.lesson.as_ref().is_some_and(|lesson| lesson.is_guess(question))
+        self.guesses.iter().any(|guess| guess == question)
     }
 
     /// The ids of the questions that are not guesses.
@@ -142,13 +179,18 @@ impl AssignedLesson {
         self.questions.iter().filter(|question| !self.is_guess(question))
     }
 
-    /// A student's record of this lesson.
-    pub fn record<'a>(&self, progress: &'a Progress) -> Option<&'a LessonRecord> {
-        let record_name = match &self.lesson {
-            Some(lesson) => progress.name_of(lesson)?,
-            None => self.id.as_str(),
-        };
-        progress.lessons.get(record_name)
+    /// A student's record of this lesson. A mission alone is finished once it is solved.
+    pub fn record(&self, progress: &Progress) -> Option<LessonRecord> {
+        let Some(lesson) = &self.lesson else { return progress.lessons.get(&self.id).cloned() };
+        let mut record = progress.record_of(lesson)?;
+
+        if let Some(mission) = &self.lone_mission {
+            record.retain_tasks(|task| task == mission);
+            record.task.take_if(|task| task != mission);
+            record.known = false;
+            record.finished = record.solved_count() > 0;
+        }
+        Some(record)
     }
 
     /// The number of scored questions that were added too late for the student with this record.
@@ -159,7 +201,10 @@ impl AssignedLesson {
 
     /// The title, or the id of an unknown lesson.
     pub fn title(&self, catalog: &MessageCatalog) -> String {
-        let title = self.lesson.as_ref().and_then(|lesson| lesson.title.get(catalog.language));
+        let title = self.lesson.as_ref().and_then(|lesson| {
+            let mission = self.lone_mission.as_ref().and_then(|id| lesson.mission(lesson.task(id)?));
+            mission.map_or(&lesson.title, |mission| &mission.title).get(catalog.language)
+        });
         escape_controls(title.map_or(self.id.as_str(), |title| title.source.get_ref().trim())).into_owned()
     }
 }
@@ -193,7 +238,7 @@ fn expand(name: &str) -> Result<Option<Vec<String>>, Diagnostic> {
 }
 
 /// The questions with the most wrong first answers. Among equals, the one that fewer students answered comes first.
-pub fn most_missed<'a>(lessons: &'a [AssignedLesson], class: &[&'a Progress]) -> Vec<Missed<'a>> {
+pub fn most_missed<'a>(lessons: &'a [AssignedLesson], class: &[&Progress]) -> Vec<Missed<'a>> {
     let mut missed_questions = Vec::new();
     for lesson in lessons {
         let records: Vec<_> = class.iter().filter_map(|progress| lesson.record(progress)).collect();
@@ -216,7 +261,7 @@ pub struct MissedTexts {
 
 impl<'a> Missed<'a> {
     /// Counts the answers to one question. Returns `None` if none of them is wrong.
-    fn tally(lesson: &'a AssignedLesson, task: &'a str, records: &[&'a LessonRecord]) -> Option<Missed<'a>> {
+    fn tally(lesson: &'a AssignedLesson, task: &'a str, records: &[LessonRecord]) -> Option<Missed<'a>> {
         let answers: Vec<_> = records.iter().filter_map(|record| record.answers.get(task)).collect();
 
         let mut wrong_by_option: BTreeMap<&str, usize> = BTreeMap::new();
@@ -225,7 +270,8 @@ impl<'a> Missed<'a> {
         }
 
         let (option, _) = wrong_by_option.iter().max_by_key(|(_, count)| **count)?;
-        Some(Missed { lesson, task, wrong: wrong_by_option.values().sum(), answered: answers.len(), option })
+        let wrong = wrong_by_option.values().sum();
+        Some(Missed { lesson, task, wrong, answered: answers.len(), option: option.to_string() })
     }
 
     /// The texts of the question and of its usual wrong answer. `None` if the lesson is unknown.
@@ -240,7 +286,7 @@ impl<'a> Missed<'a> {
         let facts = &played_task.begin.facts;
 
         let question = one_line(&runner.fill(&task.text, facts));
-        let option = task.options.iter().find(|option| option.id.get_ref() == self.option);
+        let option = task.options.iter().find(|option| *option.id.get_ref() == self.option);
         let usual_answer = option.map(|option| one_line(&runner.fill(&option.text, facts)));
         Some(MissedTexts { question, usual_answer })
     }

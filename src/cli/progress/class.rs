@@ -52,9 +52,9 @@ impl Report<'_> {
         most_missed(self.lessons, &readable_progress(self.students))
     }
 
-    /// Why a student's file could not be read.
+    /// Why a file of a student could not be read.
     fn problem(&self, student: &Student) -> Option<String> {
-        let error = student.progress.as_ref().err()?;
+        let error = student.error.as_ref()?;
         Some(escape_controls(&describe::diagnostic(error, self.catalog)).into_owned())
     }
 
@@ -79,14 +79,14 @@ impl Report<'_> {
         self.catalog.fill("class.lessons", &[("count", self.lessons.len().into()), ("list", ids.into())])
     }
 
-    /// A student's name, followed by the totals or by an error.
+    /// A student's name, followed by the totals and by an error, as far as there are any.
     fn table_row(&self, student: &Student, columns: &[&Column]) -> Vec<String> {
         let mut row = vec![student.name.clone()];
-        row.extend(self.problem(student));
-        if let Ok(progress) = &student.progress {
+        if let Some(progress) = &student.progress {
             let total = Counts::total(&self.results(progress));
             row.extend(columns.iter().map(|column| self.cell(column, &total)));
         }
+        row.extend(self.problem(student));
         row
     }
 
@@ -128,7 +128,7 @@ impl Report<'_> {
 
     fn csv_row(&self, student: &Student) -> Vec<String> {
         let mut row = vec![student.name.clone()];
-        let Ok(progress) = &student.progress else {
+        let Some(progress) = &student.progress else {
             let blank = Counts::default();
             row.extend(vec![String::new(); blank.leading_fields().len() + self.lessons.len()]);
             row.extend(self.problem(student));
@@ -140,7 +140,7 @@ impl Report<'_> {
         let total = Counts::total(&results);
         row.extend(total.leading_fields().map(|(_, count)| count.to_string()));
         row.extend(results.iter().map(|result| result.status.name().into()));
-        row.push(String::new());
+        row.push(self.problem(student).unwrap_or_default());
         row.extend(total.trailing_fields().map(|(_, count)| count.to_string()));
         row
     }
@@ -174,7 +174,7 @@ impl Report<'_> {
     fn student_json(&self, student: &Student) -> Value {
         let mut row =
             json!({ "student": student.name, "file": student.file, "error": self.problem(student) });
-        let Ok(progress) = &student.progress else { return row };
+        let Some(progress) = &student.progress else { return row };
         let results = self.results(progress);
         let total = Counts::total(&results);
 

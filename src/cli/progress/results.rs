@@ -81,7 +81,7 @@ pub struct LessonResult {
 
 impl LessonResult {
     pub fn of(lesson: &AssignedLesson, progress: &Progress) -> LessonResult {
-        let record = lesson.record(progress).cloned().unwrap_or_default();
+        let record = lesson.record(progress).unwrap_or_default();
         let solved_missions: Vec<String> = record.solved_missions().map(String::from).collect();
         let score = Score::of_answers(&record, |task| lesson.is_guess(task));
         let not_asked = lesson.never_asked(&record);
@@ -110,7 +110,7 @@ impl LessonResult {
 
         // A mission that is opened alone stores no position, so that the student's place in the course stays as it is.
         let status = match LessonStatus::of_record(Some(&record)) {
-            LessonStatus::New if record.solved_count() > 0 => LessonStatus::Begun,
+            LessonStatus::New if record.has_acted() => LessonStatus::Begun,
             status => status,
         };
         LessonResult { status, counts, solved_missions }

@@ -3,22 +3,44 @@
 use super::learner_name;
 use crate::cli::folders::paths_in;
 use crate::model::Diagnostic;
-use crate::teaching::progress::record::Progress;
+use crate::model::decoding::decode;
+use crate::storage::files;
+use crate::teaching::progress::record::{Progress, looks_like_progress};
 use crate::teaching::progress::store::{FILE, read_progress_file};
 use crate::util::text::escape_controls;
 use std::path::{Path, PathBuf};
 
-/// How many directories deep a student's own directory is searched.
-const MAX_DEPTH: usize = 3;
+/// How much of a file is read to tell whether it is progress.
+const SEARCHED_BYTES: u64 = 4096;
 /// The extensions of progress files. Mail programs and editors may add another one, as in `progress.toml.txt`.
 const EXTENSIONS: [&str; 2] = ["toml", "json"];
 const ARCHIVES: [&str; 5] = ["zip", "tar", "tgz", "rar", "7z"];
+/// How the names of the copies begin that synod keeps in its state folder.
+const BACKUPS: [&str; 2] = ["progress.backup-", "progress.damaged-"];
 
 pub struct Student {
     pub name: String,
     pub file: String,
-    /// One bad submission must not hide the rest of the class, so it gets a row with its error.
-    pub progress: Result<Progress, Diagnostic>,
+    /// `None` if no file could be read.
+    pub progress: Option<Progress>,
+    /// One bad file must not hide the rest of the class, nor the student's other files, so the row shows its error.
+    pub error: Option<Diagnostic>,
+}
+
+impl Student {
+    pub fn of_file(name: String, file: String, contents: Result<Progress, Diagnostic>) -> Student {
+        let mut student = Student { name, file, progress: None, error: None };
+        student.add(contents);
+        student
+    }
+
+    /// Adds the contents of a later file.
+    fn add(&mut self, contents: Result<Progress, Diagnostic>) {
+        match contents {
+            Ok(progress) => self.progress.get_or_insert_default().merge(progress),
+            Err(error) => self.error = self.error.take().or(Some(error)),
+        }
+    }
 }
 
 /// The students in these files and directories. A file is one student.
@@ -30,7 +52,7 @@ pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
         } else {
             // A file that the teacher has named must be readable.
             let progress = read_progress_file(path)?;
-            students.push(Student { name: learner_name(path), file: path.clone(), progress: Ok(progress) });
+            students.push(Student::of_file(learner_name(path), path.clone(), Ok(progress)));
         }
     }
 
@@ -42,7 +64,7 @@ pub fn find(paths: &[String]) -> Result<Vec<Student>, Diagnostic> {
 fn students_in(folder: &str) -> Result<Vec<Student>, Diagnostic> {
     let students: Vec<Student> =
         paths_in(Path::new(folder))?.iter().filter_map(|entry| student(entry)).collect();
-    if students.iter().all(|student| student.progress.is_err()) {
+    if students.iter().all(|student| student.progress.is_none()) {
         return Err(Diagnostic::from_key("class.no-students").with("file", folder.to_string()));
     }
     Ok(students)
@@ -60,7 +82,7 @@ fn make_names_distinct(students: &mut [Student]) {
 
 /// The progress of the students whose files could be read.
 pub fn readable_progress(students: &[Student]) -> Vec<&Progress> {
-    students.iter().filter_map(|student| student.progress.as_ref().ok()).collect()
+    students.iter().filter_map(|student| student.progress.as_ref()).collect()
 }
 
 /// The student whose submission this is. `None` for another file, such as the teacher's notes.
@@ -70,48 +92,47 @@ fn student(entry: &Path) -> Option<Student> {
     }
     let file = entry.display().to_string();
     let progress = read(entry);
-    if progress.is_err() && !looks_like_progress(entry) {
+    if progress.is_err() && !may_be_submission(entry) {
         return None;
     }
-    Some(Student { name: learner_name(&file), file, progress })
+    Some(Student::of_file(learner_name(&file), file, progress))
 }
 
-/// The student who has handed in this directory. The progress is that of the likeliest file in it.
+/// The student who has handed in this directory. The earliest file with an answer to a question has the first one.
 fn student_of_directory(folder: &Path) -> Student {
     let name = escape_controls(&folder.file_name().unwrap_or_default().to_string_lossy()).into_owned();
-    let mut candidates = Vec::new();
-    collect_candidates(folder, MAX_DEPTH, &mut candidates);
+    let mut files = progress_files_under(folder);
+    files.sort_by_cached_key(|file| {
+        let is_main = lowercase_name(file) == FILE;
+        let is_at_top = is_main && file.parent() == Some(folder);
+        (!is_at_top, !is_main, natural_key(file))
+    });
 
-    // A state directory also has backups, which must not stand in for a damaged `progress.toml`.
-    let best_file = candidates
-        .iter()
-        .find(|file| lowercase_name(file) == FILE)
-        .or_else(|| candidates.iter().find(|file| lowercase_name(file).starts_with(FILE)))
-        .or_else(|| candidates.iter().find(|file| read(file).is_ok()));
-
-    match best_file {
-        Some(file) => {
-            Student { name, file: file.display().to_string(), progress: read_with_copies(file, &candidates) }
-        }
-        None => {
-            let file = folder.display().to_string();
-            let progress = Err(Diagnostic::from_key("class.no-file").with("file", file.clone()));
-            Student { name, file, progress }
-        }
+    let Some((first, later)) = files.split_first() else {
+        let file = folder.display().to_string();
+        let error = Diagnostic::from_key("class.no-file").with("file", file.clone());
+        return Student::of_file(name, file, Err(error));
+    };
+    let mut student = Student::of_file(name, first.display().to_string(), read(first));
+    for file in later {
+        student.add(read(file));
     }
+    student
 }
 
-/// Reads a file, and adds the later downloads beside it, which browsers name `progress (1).toml` or `progress-2.toml`.
-fn read_with_copies(file: &Path, candidates: &[PathBuf]) -> Result<Progress, Diagnostic> {
-    let mut progress = read(file)?;
-    for other in candidates.iter().filter(|other| *other != file && other.parent() == file.parent()) {
-        let name = lowercase_name(other);
-        let is_copy = name.strip_prefix("progress").is_some_and(|rest| !rest.starts_with('.'));
-        if is_copy && let Ok(copy) = read(other) {
-            progress.merge(copy);
-        }
-    }
-    Ok(progress)
+/// A key that sorts `week9` before `Week10`.
+fn natural_key(path: &Path) -> String {
+    let text = path.to_string_lossy().to_lowercase();
+    let chars: Vec<char> = text.chars().collect();
+    let parts =
+        chars.chunk_by(|one, next| one.is_ascii_digit() && next.is_ascii_digit()).map(String::from_iter);
+    parts
+        .map(
+            |part| {
+                if part.starts_with(|ch: char| ch.is_ascii_digit()) { format!("{part:0>20}") } else { part }
+            },
+        )
+        .collect()
 }
 
 fn read(path: &Path) -> Result<Progress, Diagnostic> {
@@ -128,22 +149,37 @@ fn lowercase_name(path: &Path) -> String {
 }
 
 /// Whether a file's name suggests progress. An archive may hold some, so its student is listed with an error.
-fn looks_like_progress(file: &Path) -> bool {
-    let name = lowercase_name(file);
-    let mut extensions = name.split('.').skip(1);
-    name.contains("progress")
-        || extensions.any(|extension| EXTENSIONS.contains(&extension) || ARCHIVES.contains(&extension))
+fn may_be_submission(file: &Path) -> bool {
+    lowercase_name(file).contains("progress")
+        || has_extension(file, &EXTENSIONS)
+        || has_extension(file, &ARCHIVES)
 }
 
-/// The files in a directory that look like progress, and then those in its subdirectories.
-fn collect_candidates(folder: &Path, depth: usize, found: &mut Vec<PathBuf>) {
-    let (folders, others): (Vec<_>, Vec<_>) =
-        paths_in(folder).unwrap_or_default().into_iter().partition(|entry| entry.is_dir());
-    found.extend(others.into_iter().filter(|file| looks_like_progress(file)));
+fn has_extension(file: &Path, extensions: &[&str]) -> bool {
+    lowercase_name(file).split('.').skip(1).any(|extension| extensions.contains(&extension))
+}
 
-    if depth > 1 {
-        for folder in &folders {
-            collect_candidates(folder, depth - 1, found);
+/// The progress files at any depth. A link to a directory is not followed, because it may lead anywhere.
+fn progress_files_under(folder: &Path) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for entry in paths_in(folder).unwrap_or_default() {
+        if entry.is_dir() && !entry.is_symlink() {
+            files.extend(progress_files_under(&entry));
+        } else if is_progress_file(&entry) {
+            files.push(entry);
         }
     }
+    files
+}
+
+/// Whether a file is meant as progress, by its name or its contents. A backup is not, because it has what the student
+/// has reset, and would hide that `progress.toml` is damaged.
+fn is_progress_file(file: &Path) -> bool {
+    let name = lowercase_name(file);
+    if name.starts_with("progress") && has_extension(file, &EXTENSIONS) {
+        return !BACKUPS.iter().any(|backup| name.starts_with(backup));
+    }
+    file.is_file()
+        && files::read_prefix(file, SEARCHED_BYTES)
+            .is_ok_and(|start| looks_like_progress(&decode(&start).text))
 }
