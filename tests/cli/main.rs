@@ -63,6 +63,7 @@ mod script_status;
 mod search;
 mod settings;
 mod state_folder;
+mod state_of_0_17;
 mod storage;
 mod terminal;
 mod terminal_restore;
