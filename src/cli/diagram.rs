@@ -2,6 +2,7 @@
 
 use super::args::DiagramArguments;
 use super::external_server::{self, HandledSignals};
+use super::outputs::Content;
 use super::report::{self, CommandResult};
 use super::script::{LineReader, open_output, protocol_and_script};
 use crate::diagram::export::{Export, Format};
@@ -23,7 +24,8 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     if arguments.phases && format == Format::Mermaid {
         return Err(Diagnostic::from_key("sequence.no-mermaid-phases").into());
     }
-    let output = open_output(script.as_deref(), arguments.output.as_deref())?;
+    let content = if format == Format::Mermaid { Content::Mermaid } else { Content::Picture };
+    let output = open_output(script.as_deref(), arguments.output.as_deref(), content)?;
     if !arguments.cluster.servers.is_empty() {
         external_server::kill_on_signal(HandledSignals::None);
         external_server::show_errors();
@@ -55,6 +57,8 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         Export { format, logs: arguments.logs, steps, ascii }.write(&session, catalog)
     };
     external_server::check(session.setup().program.as_ref(), catalog)?;
+
+    let text = if output.is_some() { content.marked(&text) } else { text };
 
     // JavaScript measures a string in UTF-16 units.
     let length = text.encode_utf16().count();

@@ -1,87 +1,91 @@
-//! Keeps an option that writes a file from destroying the user's own work, as `synod page -o a.synod b.synod` would.
-//!
-//! Every option whose value is called `FILE` writes that file, so a new one is checked without being listed here. Any
-//! file that is not a script, a lesson or source code is overwritten, so that a command can be repeated.
+//! Which existing files an output option may replace. A file is the user's work unless [`Content::may_replace`] knows
+//! that it is not.
 
-use super::args::{Arguments, CliCommand};
-use super::external_server::LANGUAGES;
 use crate::model::Diagnostic;
-use clap::{Arg, ArgMatches, CommandFactory};
-use std::path::{Path, PathBuf};
+use crate::storage::files;
+use siphasher::sip::SipHasher24;
+use std::path::Path;
 
-/// A server can be written in any language. These are common ones for which synod has no template.
-const OTHER_SOURCES: [&str; 22] = [
-    "c", "cc", "cjs", "clj", "cpp", "cs", "erl", "ex", "exs", "h", "hs", "kt", "lua", "mjs", "ml", "php",
-    "rb", "scala", "sh", "swift", "ts", "zig",
-];
+/// The files that a picture or a page replaces, so that its command can be repeated.
+const PICTURE_EXTENSIONS: [&str; 4] = ["svg", "mmd", "html", "txt"];
+/// How much of an existing file is read to tell what it is.
+const SEARCHED_BYTES: u64 = 1024 * 1024;
+/// What precedes the command on an answer key. No other page has it.
+const KEY_MARK: &str = "<p class=\"dim\"><code>synod practice --sheet ";
 
-/// A kind of file that users write by hand.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Work {
+/// What an option writes.
+#[derive(Clone, Copy)]
+pub enum Content<'a> {
+    /// A picture or a page, which includes the questions of an exam.
+    Picture,
+    Mermaid,
+    Trace,
+    /// A script that synod has found.
     Script,
-    Lesson,
-    Source,
+    Key {
+        fingerprint: &'a str,
+    },
 }
 
-impl Work {
-    /// What a file is, judged by its extension.
-    fn of(file: &Path) -> Option<Work> {
-        let extension = file.extension()?.to_str()?.to_ascii_lowercase();
-        let mut sources = LANGUAGES.iter().map(|language| language.extension).chain(OTHER_SOURCES);
+impl Content<'_> {
+    /// Ends a script or a Mermaid diagram with a comment that lets the same kind of output replace it. The comment has a
+    /// checksum, so that it no longer counts once the user has edited the file.
+    pub fn marked(self, text: &str) -> String {
+        let comment = match self {
+            Content::Mermaid => "%%",
+            Content::Script => "#",
+            Content::Picture | Content::Trace | Content::Key { .. } => return text.into(),
+        };
+        let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
+        format!("{text}{comment} synod {checksum:08x}\n")
+    }
 
-        match extension.as_str() {
-            "synod" => Some(Work::Script),
-            "toml" => Some(Work::Lesson),
-            _ => sources.any(|source| source == extension).then_some(Work::Source),
+    fn has_marked(self, text: &str) -> bool {
+        let last_line = text.split_inclusive('\n').next_back().unwrap_or_default();
+        text.strip_suffix(last_line).is_some_and(|body| self.marked(body) == text)
+    }
+
+    /// Whether this output may replace a file that begins with the text `old`.
+    fn may_replace(self, file: &Path, old: &str) -> bool {
+        // A key may be the only record of the seed of an exam that has been printed.
+        let is_key = old.contains(KEY_MARK);
+        let extension = file.extension().unwrap_or_default();
+        let is_picture =
+            !is_key && PICTURE_EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
+
+        match self {
+            Content::Picture => is_picture,
+            Content::Mermaid => is_picture || self.has_marked(old),
+            Content::Script => self.has_marked(old),
+            Content::Trace => is_own_trace(old),
+            Content::Key { fingerprint } => is_key && old.contains(&format!(" {fingerprint}</p>")),
         }
     }
-
-    fn refusal(self) -> Diagnostic {
-        Diagnostic::from_key(match self {
-            Work::Script => "error.overwrites-script",
-            Work::Lesson => "error.overwrites-lesson",
-            Work::Source => "error.overwrites-source",
-        })
-    }
 }
 
-/// Checks the file of each output option on the command line.
-pub fn check_options(arguments: &Arguments, matches: &ArgMatches) -> Result<(), Diagnostic> {
-    let written = matches!(arguments.command, Some(CliCommand::WhatIf(_))).then_some(Work::Script);
-
-    let program = Arguments::command();
-    let (mut command, mut matches) = (&program, matches);
-    while let Some((name, given)) = matches.subcommand()
-        && let Some(subcommand) = command.find_subcommand(name)
-    {
-        for option in subcommand.get_arguments().filter(|argument| is_output(argument)) {
-            for file in given.get_raw(option.get_id().as_str()).into_iter().flatten() {
-                check(Path::new(file), written)?;
-            }
-        }
-        (command, matches) = (subcommand, given);
-    }
-    Ok(())
+fn is_own_trace(text: &str) -> bool {
+    let header = serde_json::from_str::<serde_json::Value>(text.lines().next().unwrap_or_default());
+    header.is_ok_and(|header| header["tool"] == env!("CARGO_PKG_NAME"))
 }
 
-fn is_output(argument: &Arg) -> bool {
-    !argument.is_positional() && argument.get_value_names().is_some_and(|names| names == ["FILE"])
-}
-
-/// Fails if a file exists and is the user's work, unless the output is of the same kind.
-pub fn check(file: &Path, written: Option<Work>) -> Result<(), Diagnostic> {
-    if !file.is_file() {
+/// Fails if writing a file would destroy something. A new file, an empty one and a device have nothing to lose.
+pub fn check(file: &Path, content: Content<'_>) -> Result<(), Diagnostic> {
+    if !file.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
         return Ok(());
     }
 
     // Writing to a symbolic link replaces its target.
-    let names = [PathBuf::from(file)].into_iter().chain(file.canonicalize());
-    for name in names {
-        if let Some(work) = Work::of(&name)
-            && Some(work) != written
-        {
-            return Err(work.refusal().with("file", name.display().to_string()));
-        }
+    let target = if file.is_symlink() {
+        file.canonicalize().map_err(|error| files::read_error(file, &error))?
+    } else {
+        file.into()
+    };
+    let old = files::read_prefix(&target, SEARCHED_BYTES)?;
+    let old = String::from_utf8_lossy(&old);
+    if content.may_replace(&target, &old) {
+        return Ok(());
     }
-    Ok(())
+
+    let key = if old.contains(KEY_MARK) { "error.overwrites-key" } else { "error.overwrites" };
+    Err(Diagnostic::from_key(key).with("file", target.display().to_string()))
 }

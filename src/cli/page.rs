@@ -7,6 +7,7 @@
 
 use super::args::PageArguments;
 use super::check::lessons_in;
+use super::outputs::Content;
 use super::report::{self, CommandResult};
 use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
@@ -58,7 +59,7 @@ fn write_page(
 ) -> CommandResult {
     let mut renderer = DiagramRenderer::new(theme);
     if arguments.revise {
-        let output = open_output(None, arguments.output.as_deref())?;
+        let output = open_output(None, arguments.output.as_deref(), Content::Picture)?;
         return report::write_or_print(output, &revise::page(&renderer, catalog.language));
     }
 
@@ -67,7 +68,7 @@ fn write_page(
     // Opening the output once for each source checks that it is none of them.
     let mut output = None;
     for source in &sources {
-        output = open_output(Some(source), arguments.output.as_deref())?;
+        output = open_output(Some(source), arguments.output.as_deref(), Content::Picture)?;
     }
 
     let with_detail = catalog.language.is_detailed();

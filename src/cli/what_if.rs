@@ -2,6 +2,7 @@
 
 use super::args::WhatIfArguments;
 use super::external_server::{self, HandledSignals};
+use super::outputs::Content;
 use super::report::{CommandResult, Failure, INTERRUPTED, Output, ProgressLine, UNDECIDED, replace_file};
 use super::script;
 use crate::catalog::Setup;
@@ -9,7 +10,6 @@ use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{Budget, WhatIf, WhatIfReport, has_retries};
 use crate::i18n::MessageCatalog;
 use crate::session::Session;
-use crate::storage::files::AtomicFile;
 use signal_hook::consts::SIGINT;
 use std::process::ExitCode;
 use std::sync::Arc;
@@ -36,7 +36,7 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
 
     let (session, _) = script::play_silently(Some(&arguments.protocol), &arguments.cluster, None)?;
     let setup = session.setup();
-    let file = arguments.output.as_deref().map(AtomicFile::open).transpose()?;
+    let file = script::open_output(None, arguments.output.as_deref(), Content::Script)?;
     let mut printer = if arguments.json { None } else { Some(Printer::new(arguments, ascii, catalog)) };
 
     let mut report = search(arguments, setup, &interrupted, printer.as_mut(), catalog)?;
@@ -52,7 +52,7 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     if let Some(file) = file
         && let Some(finding) = report.finding()
     {
-        replace_file(file, Session::of_failing_run(finding)?.script())?;
+        replace_file(file, Content::Script.marked(&Session::of_failing_run(finding)?.script()))?;
     }
 
     // After an error, JSON is printed only if it has a failure to report.

@@ -187,7 +187,7 @@ fn a_trace_is_complete_and_deterministic() {
     assert!(one.lines().all(object), "every line of a trace is a JSON object");
     assert!(out.lines().count() > 20, "{out}");
     assert_eq!(place.names(), ["one.json", "s", "two.json"]);
-    place.write("one.json", "something old");
+    place.play(ELECTION, &["--trace", "one.json"]).good();
     place.play(script, &["--trace", "one.json", "-q"]).good();
     assert_eq!(place.read("one.json"), one);
 }
@@ -391,13 +391,14 @@ fn a_script_that_cannot_start_is_rejected_with_its_location() {
         (b"\x00\x01", "s:1:1: ", "its first command"),
     ];
     let place = Place::new();
-    place.write("kept", "old");
+    place.play(ELECTION, &["--trace", "kept"]).good();
+    let old = place.read("kept");
     for (script, start, part) in table {
         let said = place.play(script, &["--trace", "t"]).refused();
         assert!(said.starts_with(start) && said.contains(part), "{said}");
         assert_eq!(place.names(), ["kept", "s"], "nothing is left of a trace that was not written");
         let again = place.play(script, &["--trace", "kept"]).refused();
-        assert_eq!((again, place.read("kept")), (said, String::from("old")));
+        assert_eq!((again, place.read("kept")), (said, old.clone()));
     }
 }
 

@@ -200,10 +200,9 @@ fn the_extension_chooses_the_format_and_the_script_is_never_overwritten() {
         |file| run(folder.path(), folder.path(), "en", &["diagram", "run.synod", "-o", file], "").code;
     for (file, format) in ["a.txt", "a.svg", "a.mmd"].into_iter().zip(FORMATS) {
         assert_eq!(write(file), Some(0));
-        assert_eq!(
-            std::fs::read_to_string(folder.path().join(file)).unwrap(),
-            diagram(ADOPTS, &["--format", format])
-        );
+        let written = std::fs::read_to_string(folder.path().join(file)).unwrap();
+        let (without_mark, _) = written.split_once("%% synod ").unwrap_or((&written, ""));
+        assert_eq!(without_mark, diagram(ADOPTS, &["--format", format]));
     }
     assert_eq!(write("run.synod"), Some(2));
     assert_eq!(std::fs::read_to_string(folder.path().join("run.synod")).unwrap(), ADOPTS);

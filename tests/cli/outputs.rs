@@ -1,18 +1,28 @@
-//! No option that writes a file replaces a script, a lesson or a server with output of another kind.
+//! An option that writes a file replaces only what is known to be safe to replace.
 
 use crate::commands::{ELECTION, Place};
-use crate::common::program::run;
+use crate::common::program::{ProcessOutput, run};
 use crate::help::arguments;
 use std::collections::BTreeSet;
 
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Kind {
+    Trace,
+    PictureOrPage,
+    Mermaid,
+    Key,
+    Script,
+}
+
 /// Every option that writes a file, at the end of a command line that is quick and does write it.
-const OUTPUTS: [&str; 6] = [
-    "play in.synod --trace",
-    "diagram in.synod --output",
-    "page in.synod --output",
-    "practice --sheet 1 electable --seed 1 --output",
-    "practice --sheet 1 electable --seed 1 --key",
-    "what-if --bug lead-at-once --nodes 3 --steps 200 --output",
+const OUTPUTS: [(&str, Kind); 7] = [
+    ("play in.synod --trace", Kind::Trace),
+    ("diagram in.synod --format text --output", Kind::PictureOrPage),
+    ("diagram in.synod --format mermaid --output", Kind::Mermaid),
+    ("page in.synod --output", Kind::PictureOrPage),
+    ("practice --sheet 1 electable --seed 1 --key key.html --output", Kind::PictureOrPage),
+    ("practice --sheet 1 electable --seed 1 --key", Kind::Key),
+    ("what-if --bug lead-at-once --nodes 3 --steps 200 --output", Kind::Script),
 ];
 const WORK: &str = "The user's work.";
 
@@ -22,10 +32,38 @@ fn with_script() -> Place {
     place
 }
 
-fn write_to(place: &Place, line: &str, file: &str, language: &str) -> crate::common::program::ProcessOutput {
+fn write_to(place: &Place, line: &str, file: &str, language: &str) -> ProcessOutput {
     let words = arguments(line);
     let words: Vec<&str> = words.iter().map(String::as_str).chain([file]).collect();
     run(&place.path("state"), &place.path(""), language, &words, "")
+}
+
+/// Whether a command replaces a file with these contents. If not, it must refuse it before anything is done.
+fn replaces(line: &str, file: &str, contents: &str) -> bool {
+    let place = with_script();
+    place.write(file, contents);
+    let names = place.names();
+
+    let done = write_to(&place, line, file, "en");
+    if done.code != Some(2) {
+        assert!(!place.read(file).is_empty() && place.read(file) != WORK, "{line} {file}: {done:?}");
+        return true;
+    }
+    assert_eq!(
+        (done.out.as_str(), place.read(file).as_str(), place.names()),
+        ("", contents, names),
+        "{line}"
+    );
+    let refusal = done.refused();
+    assert!(refusal.contains(file) && refusal.contains("Delete it or choose another name"), "{refusal}");
+    false
+}
+
+/// What a command writes to a new file.
+fn output_of(line: &str) -> String {
+    let place = with_script();
+    write_to(&place, line, "new", "en");
+    place.read("new")
 }
 
 #[test]
@@ -43,53 +81,77 @@ fn every_option_that_takes_a_path_is_tested_here() {
 
     let ends =
         |line: &str| format!("{} {}", line.split(' ').next().unwrap(), line.rsplit(' ').next().unwrap());
-    assert_eq!(options, BTreeSet::from(OUTPUTS.map(ends)));
+    assert_eq!(options, BTreeSet::from(OUTPUTS.map(|(line, _)| ends(line))));
 }
 
 #[test]
-fn the_users_work_is_refused_before_anything_is_done() {
-    let files =
-        [("a.synod", "en"), ("a.toml", "zh"), ("raft.py", "en"), ("Raft.JAVA", "zh"), ("raft.c", "en")];
-    for line in OUTPUTS {
-        let place = with_script();
-        for (file, language) in files {
-            if line.starts_with("what-if") && file == "a.synod" {
-                continue;
-            }
-            place.write(file, WORK);
-            let before = place.names();
-
-            let done = write_to(&place, line, file, language);
-            assert_eq!((done.out.as_str(), place.read(file).as_str()), ("", WORK), "{line} {file}");
-            assert!(done.refused().contains(file), "{line} {file}");
-            assert_eq!(place.names(), before, "{line} {file}");
+fn a_file_of_any_other_name_is_refused() {
+    for (line, _) in OUTPUTS {
+        for file in ["README.md", "run.synod", "run.jsonl", "Makefile"] {
+            assert!(!replaces(line, file, WORK), "{line} {file}");
         }
     }
-}
 
-#[test]
-#[cfg(unix)]
-fn a_link_is_judged_by_its_target_too() {
     let place = with_script();
-    place.write("raft.py", WORK);
-    std::os::unix::fs::symlink("raft.py", place.path("out")).unwrap();
-    for line in OUTPUTS {
-        assert!(write_to(&place, line, "out", "en").refused().contains("raft.py"), "{line}");
-    }
-    assert_eq!(place.read("raft.py"), WORK);
+    place.write("a.toml", WORK);
+    assert!(write_to(&place, OUTPUTS[0].0, "a.toml", "zh").refused().contains("删除"));
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn any_other_file_is_overwritten_and_any_new_name_is_accepted() {
-    for line in OUTPUTS {
-        let place = with_script();
-        let old = if line.starts_with("what-if") { "old.synod" } else { "old.txt" };
-        place.write(old, WORK);
-
-        for file in [old, "new.toml"] {
-            let done = write_to(&place, line, file, "en");
-            assert!(done.code != Some(2) && place.read(file) != WORK, "{line} {file}: {done:?}");
+fn an_empty_file_is_replaced_and_a_picture_or_a_page_replaces_a_file_with_such_a_name() {
+    for (line, kind) in OUTPUTS {
+        assert!(replaces(line, "empty.py", ""), "{line}");
+        for file in ["a.svg", "a.mmd", "a.HTML", "a.txt"] {
+            let is_picture_or_page = matches!(kind, Kind::PictureOrPage | Kind::Mermaid);
+            assert_eq!(replaces(line, file, WORK), is_picture_or_page, "{line} {file}");
         }
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn marked_output_is_replaced_only_by_its_own_kind() {
+    for (earlier_line, earlier) in OUTPUTS {
+        let contents = output_of(earlier_line);
+        for (line, kind) in OUTPUTS {
+            let is_safe = kind == earlier && kind != Kind::PictureOrPage;
+            assert_eq!(replaces(line, "old", &contents), is_safe, "{earlier_line}, then {line}");
+        }
+    }
+}
+
+#[test]
+fn a_script_or_a_diagram_that_the_user_has_edited_is_kept() {
+    for (line, _) in OUTPUTS.iter().filter(|(_, kind)| matches!(kind, Kind::Script | Kind::Mermaid)) {
+        let contents = output_of(line);
+        let edits =
+            [format!("{WORK}\n{contents}"), contents.replacen("n1", "n2", 1), format!("{contents}{WORK}\n")];
+        for edited in edits {
+            assert!(!replaces(line, "notes", &edited), "{edited}");
+        }
+    }
+}
+
+#[test]
+fn a_key_is_replaced_only_by_the_key_of_the_same_exam() {
+    let key = output_of("practice --sheet 1 electable --seed 2 --key");
+    for (line, _) in OUTPUTS {
+        assert!(!replaces(line, "exam-key.html", &key), "{line}");
+    }
+    assert!(!replaces("practice --sheet 2 electable --seed 2 --key", "exam-key.html", &key));
+    assert!(replaces("practice --sheet 1 electable --seed 2 --title Quiz --key", "exam-key.html", &key));
+}
+
+#[test]
+#[cfg(unix)]
+fn a_link_is_judged_by_its_target_and_a_device_is_written() {
+    let place = with_script();
+    place.write("raft.py", WORK);
+    std::os::unix::fs::symlink("raft.py", place.path("out.html")).unwrap();
+    for (line, _) in OUTPUTS {
+        assert!(write_to(&place, line, "out.html", "en").refused().contains("raft.py"), "{line}");
+        assert_ne!(write_to(&place, line, "/dev/null", "en").code, Some(2), "{line}");
+    }
+    assert_eq!(place.read("raft.py"), WORK);
 }

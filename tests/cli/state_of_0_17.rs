@@ -83,3 +83,13 @@ fn journals_replay() {
         assert_replays(VERSION, &format!("class/ann/{journal}.synod"), &format!("{journal}.trace.jsonl"));
     }
 }
+
+#[test]
+fn an_answer_key_is_replaced_only_by_that_of_its_own_exam() {
+    let place = class();
+    place.synod(&["page", "week1.toml", "-o", "exam-key.html"]).refused();
+    for (seed, status) in [("2", 2), ("1", 0)] {
+        let done = place.synod(&["practice", "--sheet", "1", "electable", "--seed", seed, "-o", "exam.html"]);
+        assert_eq!(done.code, Some(status), "{done:?}");
+    }
+}

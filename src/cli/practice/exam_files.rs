@@ -3,7 +3,7 @@
 
 use super::sheet::{self, Exam, Part, Sheet};
 use crate::cli::args::PracticeArguments;
-use crate::cli::outputs;
+use crate::cli::outputs::Content;
 use crate::cli::report::{self, CommandResult};
 use crate::cli::script::open_output;
 use crate::i18n::MessageCatalog;
@@ -13,13 +13,17 @@ use std::path::{Path, PathBuf};
 /// Writes the exam and its key, and tells the teacher whatever the command line does not show.
 pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCatalog) -> CommandResult {
     let key_path = arguments.key.clone().or_else(|| key_beside(arguments.output.as_deref()?));
-    if let Some(key_path) = &key_path {
-        check_key(key_path, arguments)?;
+    if let (Some(exam), Some(key)) = (&arguments.output, &key_path)
+        && resolved(exam) == resolved(key)
+    {
+        return Err(Diagnostic::from_key("practice.sheet.same-file")
+            .with("file", key.display().to_string())
+            .into());
     }
-    let exam_file = open_output(None, arguments.output.as_deref())?;
-    let key_file = open_output(None, key_path.as_deref())?;
+    let exam_file = open_output(None, arguments.output.as_deref(), Content::Picture)?;
 
     let sheet = Sheet::new(exam, catalog.language)?;
+    let key_file = open_output(None, key_path.as_deref(), Content::Key { fingerprint: &sheet.fingerprint })?;
     if let Some(key_file) = key_file {
         report::replace_file(key_file, sheet.page(Part::Key))?;
     }
@@ -53,22 +57,6 @@ fn key_beside(exam: &Path) -> Option<PathBuf> {
         name.push(extension);
     }
     Some(exam.with_file_name(name))
-}
-
-/// Fails if writing the key would lose the exam, the user's own work, or another key.
-fn check_key(key: &Path, arguments: &PracticeArguments) -> Result<(), Diagnostic> {
-    let refusal = |message| Err(Diagnostic::from_key(message).with("file", key.display().to_string()));
-    if arguments.output.as_deref().is_some_and(|exam| resolved(exam) == resolved(key)) {
-        return refusal("practice.sheet.same-file");
-    }
-    outputs::check(key, None)?;
-
-    // A key may be the only record of the seed of an exam that has been printed.
-    let has_contents = key.metadata().is_ok_and(|file| file.is_file() && file.len() > 0);
-    if arguments.seed.is_none() && has_contents {
-        return refusal("practice.sheet.key-exists");
-    }
-    Ok(())
 }
 
 /// The command that writes the key of a printed exam. The fingerprint in the files' names keeps other exams safe.
