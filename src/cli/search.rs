@@ -2,7 +2,7 @@
 
 use super::args::{SECONDS, SearchArguments};
 use super::external_server::{self, HandledSignals};
-use super::report::{self, CommandResult, Failure, INTERRUPTED, ProgressLine};
+use super::report::{self, CommandResult, Failure, INTERRUPTED, ProgressLine, UNDECIDED};
 use super::script;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
@@ -48,7 +48,7 @@ pub fn search(
     // Any other verdict means that no run was found.
     let DeadEndVerdict::Alive(events) = &result.verdict else {
         report::emit(summary)?;
-        return Ok(ExitCode::FAILURE);
+        return Ok(if result.is_undecided() { ExitCode::from(UNDECIDED) } else { ExitCode::FAILURE });
     };
     for event in events {
         let replayed = session.apply(event, &mut |_| {});

@@ -78,5 +78,5 @@ fn a_search_that_reaches_its_time_limit_says_so() {
     let folder = tempfile::tempdir().unwrap();
     let arguments = ["search", "raft", "--until", "leaders|length == 6", "--nodes", "5", "--seconds", "1"];
     let stopped = synod_in(folder.path(), &arguments);
-    assert!(stopped.code == Some(1) && stopped.out.contains("reached the time limit"), "{stopped:?}");
+    assert!(stopped.code == Some(3) && stopped.out.contains("reached the time limit"), "{stopped:?}");
 }
