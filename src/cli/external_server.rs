@@ -1,6 +1,6 @@
 //! External server programs that run in place of simulated nodes. Only the CLI starts them, and it stops them on exit.
 //!
-//! A server receives one request per line and has two seconds to respond. Responses are cached, so rewinding needs no
+//! A server receives one request per line and must respond within its [`TimeLimits`]. Responses are cached, so rewinding needs no
 //! new ones and a search sends each request only once. A caller that knows its next requests can prefetch them: they
 //! are then pipelined and not cached, because that caller keeps the responses itself.
 //!
@@ -10,11 +10,13 @@
 use super::report::Failure;
 use crate::catalog::Setup;
 use crate::i18n::{MessageCatalog, argument_text};
+use crate::model::program::DELEGATE;
 use crate::model::{Diagnostic, ErrorKind, ExternalProgram, NodeId, ProgramError, UiText};
 use connection::Connection;
 use siphasher::sip128::{Hasher128, SipHasher13};
 use std::collections::BTreeMap;
 use std::hash::Hasher;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 mod connection;
@@ -22,14 +24,32 @@ mod language;
 mod lifetime;
 mod output;
 mod process;
+mod time_limits;
 
 pub use language::{LANGUAGES, ProgramLanguage};
 pub use lifetime::{HandledSignals, cancel, is_cancelled, kill_all, kill_on_signal, resume};
 pub use output::show_errors;
 pub use process::debug_output;
+pub use time_limits::TimeLimits;
 
 /// After this many failed requests, the server is no longer used, because each failure restarts it.
 const MAX_FAILURES: usize = 10;
+
+/// How to start a server, and how long to wait for it.
+#[derive(Clone, Debug)]
+pub struct ServerCommand {
+    /// The command for the shell.
+    pub text: String,
+    pub limits: TimeLimits,
+    /// If it is set, a slow start is announced on standard error in this language.
+    pub announces_slow_start: Option<&'static MessageCatalog>,
+}
+
+impl ServerCommand {
+    pub fn new(text: &str, limits: TimeLimits) -> ServerCommand {
+        ServerCommand { text: text.trim().into(), limits, announces_slow_start: None }
+    }
+}
 
 /// The programs of a cluster.
 #[derive(Debug)]
@@ -40,6 +60,8 @@ pub struct ServerPrograms {
     failures: Mutex<Option<Failures>>,
     /// The number of failed requests after which no more are sent.
     max_failures: usize,
+    /// Whether any response was not `null`.
+    has_handled_a_step: AtomicBool,
 }
 
 /// The requests that got no response.
@@ -61,20 +83,15 @@ struct CachedServer {
 impl ServerPrograms {
     /// Reads commands: `python3 raft.py` for all servers, `n2=python3 raft.py` for one. Programs are started on their
     /// first request.
-    pub fn new(commands: &[String]) -> Result<ServerPrograms, Diagnostic> {
-        let mut programs = ServerPrograms {
-            shared: None,
-            by_node: BTreeMap::new(),
-            failures: Mutex::default(),
-            max_failures: MAX_FAILURES,
-        };
+    pub fn new(commands: &[String], limits: TimeLimits) -> Result<ServerPrograms, Diagnostic> {
+        let mut programs = ServerPrograms::without_servers(MAX_FAILURES);
         for text in commands {
             let (node, command) = split_command(text);
             if command.is_empty() {
                 return Err(Diagnostic::about_word("written.no-command", text));
             }
 
-            let program = CachedServer::new(command);
+            let program = CachedServer::new(ServerCommand::new(command, limits));
             if let Some(node) = node {
                 programs.by_node.insert(node, program);
             } else {
@@ -85,9 +102,13 @@ impl ServerPrograms {
     }
 
     /// Like [`Self::new`], but also checks that the protocol supports external servers and that the named nodes exist.
-    pub fn for_setup(setup: &Setup, commands: &[String]) -> Result<Arc<ServerPrograms>, Diagnostic> {
+    pub fn for_setup(
+        setup: &Setup,
+        commands: &[String],
+        limits: TimeLimits,
+    ) -> Result<Arc<ServerPrograms>, Diagnostic> {
         setup.check_supports_external()?;
-        let programs = ServerPrograms::new(commands)?;
+        let programs = ServerPrograms::new(commands, limits)?;
         let nodes = setup.config.nodes;
         match programs.by_node.keys().find(|node| node.number() > nodes) {
             Some(node) => Err(Diagnostic::from_key("refusal.no-node").with("node", *node)),
@@ -96,9 +117,18 @@ impl ServerPrograms {
     }
 
     /// One program for all nodes, which gets no more requests after its first failure.
-    pub fn fail_fast(command: &str) -> ServerPrograms {
-        let shared = Some(CachedServer::new(command));
-        ServerPrograms { shared, by_node: BTreeMap::new(), failures: Mutex::default(), max_failures: 1 }
+    pub fn fail_fast(command: ServerCommand) -> ServerPrograms {
+        ServerPrograms { shared: Some(CachedServer::new(command)), ..ServerPrograms::without_servers(1) }
+    }
+
+    fn without_servers(max_failures: usize) -> ServerPrograms {
+        ServerPrograms {
+            shared: None,
+            by_node: BTreeMap::new(),
+            failures: Mutex::default(),
+            max_failures,
+            has_handled_a_step: AtomicBool::new(false),
+        }
     }
 
     fn record_failure(&self, error: &UiText) {
@@ -140,8 +170,7 @@ impl ExternalProgram for ServerPrograms {
     }
 
     fn run_step(&self, node: NodeId, request: &str) -> Result<Arc<str>, UiText> {
-        // The response `null` leaves the step to synod's own node.
-        let Some(program) = self.program_of(node) else { return Ok("null".into()) };
+        let Some(program) = self.program_of(node) else { return Ok(DELEGATE.into()) };
         let key = hash(request);
         if let Some(answer) = program.cached(key) {
             return answer;
@@ -153,7 +182,7 @@ impl ExternalProgram for ServerPrograms {
             return answer;
         }
         if let Some(failures) = &*locked(&self.failures)
-            && failures.count >= self.max_failures
+            && (failures.count >= self.max_failures || has_never_started(&failures.first))
         {
             return Err(failures.first.clone());
         }
@@ -161,8 +190,10 @@ impl ExternalProgram for ServerPrograms {
         let prefetched = connection.take_prefetched(key);
         let should_cache = prefetched.is_none();
         let answer = prefetched.unwrap_or_else(|| connection.ask(request));
-        if let Err(error) = &answer {
-            self.record_failure(error);
+        match &answer {
+            Ok(response) if response.trim() == DELEGATE => {}
+            Ok(_) => self.has_handled_a_step.store(true, Ordering::Relaxed),
+            Err(error) => self.record_failure(error),
         }
         if should_cache {
             locked(&program.cache).insert(key, answer.clone());
@@ -184,12 +215,21 @@ impl ExternalProgram for ServerPrograms {
         self.by_node.is_empty()
     }
 
+    fn has_handled_a_step(&self) -> bool {
+        self.has_handled_a_step.load(Ordering::Relaxed)
+    }
+
     fn first_error(&self) -> Option<UiText> {
         if let Err(error) = self.finish_pipelines() {
             self.record_failure(&error);
         }
         locked(&self.failures).as_ref().map(|failures| failures.first.clone())
     }
+}
+
+/// Whether a server has used up the long limit of its start, so that starting it again would only repeat the wait.
+fn has_never_started(error: &UiText) -> bool {
+    error.error_kind == Some(ErrorKind::Program(ProgramError::TimedOut { is_at_start: true }))
 }
 
 /// Locks even after a panic of another thread: the data is always consistent.
@@ -202,7 +242,7 @@ impl CachedServer {
         locked(&self.cache).get(&key).cloned()
     }
 
-    fn new(command: &str) -> CachedServer {
+    fn new(command: ServerCommand) -> CachedServer {
         CachedServer { connection: Mutex::new(Connection::new(command)), cache: Mutex::default() }
     }
 }
@@ -235,7 +275,7 @@ pub fn invalid_response(error: UiText, commands: &[String], catalog: &MessageCat
 fn replay_command_for(error: &UiText, commands: &[String]) -> Option<String> {
     let node = argument_text(error, "node")?.parse().ok()?;
     let request = argument_text(error, "request")?;
-    let programs = ServerPrograms::new(commands).ok()?;
+    let programs = ServerPrograms::new(commands, TimeLimits::new(None)).ok()?;
     let connection = locked(&programs.program_of(node)?.connection);
     Some(replay_command(&request, connection.command()))
 }

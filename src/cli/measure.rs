@@ -6,6 +6,7 @@
 //! results, and the first one is reported as the error.
 
 use super::args::MeasureArguments;
+use super::external_server;
 use super::report::{self, CommandResult, Failure, ProgressLine};
 use super::script::{self, LineReader};
 use crate::diagram::chart;
@@ -50,10 +51,9 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
     let vary: Vec<&str> = arguments.vary.iter().map(String::as_str).collect();
     let plan = Plan::new(&setup, &vary, parse_runs(&arguments.runs)?)?;
     let glyphs = if ascii { &ASCII } else { &UNICODE };
-    let measurement = match play_with_progress(&plan, &lines, &arguments.value, glyphs) {
-        Ok(measurement) => measurement,
-        Err(stop) => return Err(report_stop(stop, &reader.name, &line_numbers, catalog)),
-    };
+    let result = play_with_progress(&plan, &lines, &arguments.value, glyphs);
+    external_server::check(setup.program.as_ref(), catalog)?;
+    let measurement = result.map_err(|stop| report_stop(stop, &reader.name, &line_numbers, catalog))?;
 
     let status = if arguments.json {
         report::print_json(&json(&plan, &measurement, &arguments.value))?

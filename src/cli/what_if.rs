@@ -55,11 +55,11 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
         replace_file(file, Content::Script.marked(&Session::of_failing_run(finding)?.script()))?;
     }
 
-    // After an error, JSON is printed only if it has a failure to report.
+    // After an error, JSON is printed only if it has a failure to report, or says how far the server has come.
     let has_finding = report.finding().is_some();
     if let Some(printer) = printer {
         printer.finish(&report)?;
-    } else if error.is_none() || has_finding {
+    } else if error.as_ref().is_none_or(|error| error.timeout().is_some()) || has_finding {
         let mut out = Output::new();
         out.json(&json::of(&report, setup, catalog)?.to_string());
         out.close()?;

@@ -138,6 +138,8 @@ pub(crate) struct WhatIfReport {
     pub has_timer_bug: bool,
     /// Whether a violation is being shrunk, so that a shorter run is about to be reported.
     pub is_shrinking: bool,
+    /// Whether an external server has left every step to synod, so that the runs say nothing about it.
+    pub is_all_delegated: bool,
     /// What synod keeps in a crash for an external server that has no restart handler.
     pub restart_note: Option<UiText>,
     /// Why the search had to stop: an external server gave no valid response. The value `request` is its input.
@@ -277,12 +279,15 @@ impl WhatIf {
         }
 
         let has_responded = context.has_responded.load(Ordering::Relaxed);
-        if has_responded && !context.handles_restart.load(Ordering::Relaxed) {
+        report.is_all_delegated =
+            has_responded && context.server.as_ref().is_some_and(|server| !server.has_handled_a_step());
+        let has_run_server = has_responded && !report.is_all_delegated;
+        if has_run_server && !context.handles_restart.load(Ordering::Relaxed) {
             report.restart_note = self.shared.variants.first().map(plan::restart_note);
         }
 
-        // Runs that are still waiting for the server's first response have checked nothing.
-        if context.server.is_some() && !has_responded {
+        // Runs in which the server has not handled a step yet have checked nothing.
+        if context.server.is_some() && !has_run_server {
             for verdict in [&mut report.safety, &mut report.progress] {
                 verdict.runs = 0;
                 verdict.steps = 0;

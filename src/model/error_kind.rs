@@ -61,6 +61,11 @@ pub(crate) enum ProgramError {
     Exited {
         has_message: bool,
     },
+    /// It is still running, but has not responded in time. That says nothing about the response that it would give.
+    TimedOut {
+        /// Whether this was its first request, so that it may not even have started.
+        is_at_start: bool,
+    },
     /// It has sent entries that are not in its log.
     BeyondLog,
     Other,

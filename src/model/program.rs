@@ -1,9 +1,12 @@
 //! The interface to an external program that implements a node: one line of input and one line of output per
 //! step.
 
-use super::{NodeId, UiText};
+use super::{ErrorKind, NodeId, ProgramError, UiText};
 use std::fmt::Debug;
 use std::sync::Arc;
+
+/// The response with which a program leaves a step to synod's own node.
+pub(crate) const DELEGATE: &str = "null";
 
 /// An external implementation of a node's step function. It must be stateless, so that equal inputs give
 /// equal outputs and a run can be rewound.
@@ -28,8 +31,18 @@ pub trait ExternalProgram: Debug + Send + Sync {
         false
     }
 
+    /// Returns `false` if the program has left every step so far to synod's own node, so that none of its code has run.
+    fn has_handled_a_step(&self) -> bool {
+        true
+    }
+
     /// Returns the first error, if the program ever failed to respond.
     fn first_error(&self) -> Option<UiText> {
         None
     }
+}
+
+/// Whether a program's error says only that a response did not come in time.
+pub fn is_timeout(error: &UiText) -> bool {
+    matches!(error.error_kind, Some(ErrorKind::Program(ProgramError::TimedOut { .. })))
 }

@@ -62,6 +62,7 @@ mod script_notations;
 mod script_status;
 mod search;
 mod settings;
+mod slow_servers;
 mod state_folder;
 mod state_of_0_17;
 mod storage;

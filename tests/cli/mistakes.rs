@@ -53,7 +53,7 @@ const REPAIRS: &[(&str, &str)] = &[
     ("what-if raft.py", "what-if --server \"python3 raft.py\""),
     ("what-if paxos --bug forget-vote", "what-if raft --bug forget-vote"),
     ("what-if --bug own-value", "what-if paxos --bug own-value"),
-    ("what-if raft --timeout 5", "what-if raft --seconds 5"),
+    ("what-if raft --time-limit 5", "what-if raft --seconds 5"),
     ("search --bug own-value", "search paxos --bug own-value"),
     ("search raft \"leaders|length > 1\"", "search raft --until \"leaders|length > 1\""),
     ("search run.synod", "search --from run.synod"),

@@ -152,6 +152,7 @@ fn bad_arguments_are_refused_at_once() {
         (&["--break", "forget-vot"], "forget-vote"),
         (&["--steps", "0"], "--steps"),
         (&["--seconds", "-1"], "--seconds"),
+        (&["--timeout", "5"], "use `--seconds`"),
         (&["-o", "no/such/folder"], "no/such/folder"),
         (&["active", "--server", "true"], "not supported"),
     ] {

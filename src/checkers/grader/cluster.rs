@@ -6,9 +6,10 @@
 
 use super::cases::{TestCase, violation};
 use super::explain::handler;
-use super::recording::{DELEGATE, RecordingProgram};
+use super::recording::RecordingProgram;
 use crate::catalog::{Setup, protocol};
 use crate::experiments::what_if::{Budget, FailingRun, SearchResult, WhatIf, WhatIfReport};
+use crate::model::program::DELEGATE;
 use crate::model::{Diagnostic, ExternalProgram, NodeId, UiText};
 use crate::session::Session;
 use crate::sim::Step;

@@ -1,11 +1,10 @@
 //! A wrapper around a learner's server that lets the grader see and control what the simulator asks it.
 
+use crate::model::program::DELEGATE;
 use crate::model::{ExternalProgram, NodeId, UiText};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// The response by which a server leaves a step to synod.
-pub(super) const DELEGATE: &str = "null";
 /// The response by which a server does nothing.
 const DO_NOTHING: &str = "{}";
 

@@ -5,7 +5,7 @@
 //! cause.
 
 use super::process::ServerProcess;
-use super::{ProgramLanguage, replay_command};
+use super::{ProgramLanguage, ServerCommand, replay_command};
 use crate::model::{ErrorKind, ProgramError, UiText};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ type Response = Result<Arc<str>, UiText>;
 /// The connection to one server program. A request is identified by its hash, which is called its key.
 #[derive(Debug)]
 pub struct Connection {
-    command: String,
+    command: ServerCommand,
     process: Option<ServerProcess>,
     /// The requests that were prefetched since the pipeline was last empty, oldest first.
     batch: Vec<String>,
@@ -29,9 +29,9 @@ pub struct Connection {
 }
 
 impl Connection {
-    pub fn new(command: &str) -> Connection {
+    pub fn new(command: ServerCommand) -> Connection {
         Connection {
-            command: command.into(),
+            command,
             process: None,
             batch: Vec::new(),
             waiting: VecDeque::new(),
@@ -40,7 +40,7 @@ impl Connection {
     }
 
     pub fn command(&self) -> &str {
-        &self.command
+        &self.command.text
     }
 
     /// Sends a request on its own and waits for the response.
@@ -148,8 +148,8 @@ impl Connection {
         self.process = None;
         self.batch.clear();
 
-        let print_example = ProgramLanguage::of(&self.command).stderr_example;
-        let error = error.with("how", print_example).with("case", replay_command(request, &self.command));
+        let print_example = ProgramLanguage::of(self.command()).stderr_example;
+        let error = error.with("how", print_example).with("case", replay_command(request, self.command()));
         for key in self.waiting.drain(..) {
             self.ready.push_back((key, Err(error.clone())));
         }

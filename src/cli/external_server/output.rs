@@ -3,6 +3,7 @@
 //! A response is one line of JSON on standard output. Learners also print there to debug, so any other line is kept as
 //! debug output and is not an error by itself.
 
+use super::TimeLimits;
 use super::locked;
 use crate::cli::report::print_error;
 use crate::model::UiText;
@@ -157,13 +158,12 @@ impl ServerOutput {
 
     /// The error for a program that is still running, but has not responded in time.
     pub fn timeout_error(&self, timeout: Duration) -> UiText {
-        let has_unfinished_line = !self.stdout.is_empty();
-        if !has_unfinished_line && let Some(error) = self.not_json_error() {
-            return error;
-        }
-
-        let key = if has_unfinished_line { "written.half-line" } else { "written.hangs" };
-        UiText::plain(key).with("seconds", timeout.as_secs()).with("line", excerpt(&self.stdout))
+        let error = if self.stdout.is_empty() {
+            self.not_json_error().unwrap_or_else(|| UiText::plain("written.hangs"))
+        } else {
+            UiText::plain("written.half-line").with("line", excerpt(&self.stdout))
+        };
+        error.with("seconds", timeout.as_secs()).with("longer", TimeLimits::longer_than(timeout))
     }
 }
 

@@ -3,8 +3,10 @@
 //! Each process has three threads: one writes its requests, and two collect its standard output and standard error in
 //! a [`SharedOutput`]. The caller never touches a pipe, so it can give up on a program that hangs.
 
+use super::ServerCommand;
 use super::lifetime::{self, is_cancelled};
 use super::output::{MAX_LINE_BYTES, SharedOutput, Stream, collect_in_background, error_summary, excerpt};
+use crate::cli::report;
 use crate::model::{ErrorKind, ProgramError, UiText};
 use crate::storage::files;
 use std::io::Write;
@@ -13,14 +15,8 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::{Duration, Instant};
 
-/// The time limit for a response.
-const RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
-/// The limit for the first response, which includes the start.
-const STARTUP_TIMEOUT: Duration = Duration::from_secs(5);
-/// The limit for the first response if the command may compile the program.
-const COMPILE_TIMEOUT: Duration = Duration::from_secs(90);
-/// Parts of a command that suggest a compile step.
-const COMPILERS: [&str; 7] = ["&&", ";", "go ", "cargo", "java", "npx", "make"];
+/// A start that takes longer than this is announced, because a server that will never respond looks the same.
+const SLOW_START: Duration = Duration::from_secs(5);
 /// Requests are written together once they have this many bytes, or when a response is needed.
 const BATCH_BYTES: usize = 3_000;
 /// How long to wait for the last output of a program that has ended.
@@ -31,13 +27,11 @@ const CANCEL_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A server program that is running. Dropping it stops the program.
 #[derive(Debug)]
 pub struct ServerProcess {
-    command: String,
+    command: ServerCommand,
     child: Child,
     /// Leads to the thread that writes the program's standard input.
     input: Sender<Vec<u8>>,
     output: Arc<SharedOutput>,
-    /// The time limit for the next response.
-    timeout: Duration,
     /// Whether it has answered a request.
     has_answered: bool,
     /// The requests that have not been passed to `input` yet.
@@ -47,12 +41,12 @@ pub struct ServerProcess {
 }
 
 impl ServerProcess {
-    pub fn start(command: &str) -> Result<ServerProcess, UiText> {
+    pub fn start(command: &ServerCommand) -> Result<ServerProcess, UiText> {
         if is_cancelled() {
             return Err(UiText::plain("written.no-answer"));
         }
-        let mut child = lifetime::spawn(command)
-            .map_err(|error| files::io_error("written.start", command, &error).message)?;
+        let mut child = lifetime::spawn(&command.text)
+            .map_err(|error| files::io_error("written.start", &command.text, &error).message)?;
 
         let output = Arc::new(SharedOutput::default());
         let (input, requests) = channel();
@@ -65,13 +59,11 @@ impl ServerProcess {
             collect_in_background(stderr, Stream::Stderr, output.clone());
         }
 
-        let may_compile = COMPILERS.iter().any(|word| command.contains(word));
         Ok(ServerProcess {
-            command: command.into(),
+            command: command.clone(),
             child,
             input,
             output,
-            timeout: if may_compile { COMPILE_TIMEOUT } else { STARTUP_TIMEOUT },
             has_answered: false,
             unsent: Vec::new(),
             unanswered: 0,
@@ -117,9 +109,11 @@ impl ServerProcess {
     pub fn receive(&mut self) -> Result<Arc<str>, UiText> {
         let mut output = self.output.lock();
         let start = Instant::now();
+        let is_at_start = !self.has_answered;
+        let limit = if is_at_start { self.command.limits.start } else { self.command.limits.response };
+        let mut announcer = self.command.announces_slow_start.filter(|_| is_at_start);
         loop {
             if let Some(response) = output.take_response() {
-                self.timeout = RESPONSE_TIMEOUT;
                 self.has_answered = true;
                 self.unanswered = self.unanswered.saturating_sub(1);
                 return Ok(response.into());
@@ -135,9 +129,15 @@ impl ServerProcess {
                 return Err(self.exit_error(not_json));
             }
 
-            let remaining = self.timeout.saturating_sub(start.elapsed());
+            let remaining = limit.saturating_sub(start.elapsed());
             if remaining.is_zero() || is_cancelled() {
-                return Err(output.timeout_error(self.timeout));
+                let kind = ErrorKind::Program(ProgramError::TimedOut { is_at_start });
+                return Err(output.timeout_error(limit).of_kind(kind));
+            }
+            if let Some(catalog) = announcer.take_if(|_| start.elapsed() >= SLOW_START) {
+                let problem = catalog.format(&output.timeout_error(SLOW_START));
+                let text = UiText::plain("written.slow-start").with("problem", problem);
+                report::notice(&text.with("seconds", limit.as_secs()), catalog);
             }
             output = self.output.wait_for_change(output, remaining.min(CANCEL_POLL_INTERVAL));
         }
@@ -198,14 +198,13 @@ fn flush(unsent: &mut Vec<u8>, input: &Sender<Vec<u8>>) {
 }
 
 /// Starts a program and closes its input at once. Returns the summary of its error, if it prints one.
-fn error_without_requests(command: &str) -> Option<String> {
+fn error_without_requests(command: &ServerCommand) -> Option<String> {
     let process = ServerProcess::start(command).ok()?;
-    let timeout = process.timeout;
-    error_summary(&process.shut_down(timeout))
+    error_summary(&process.shut_down(command.limits.start))
 }
 
 /// What a program prints, apart from its response, when it gets only this request.
-pub fn debug_output(command: &str, request: &str) -> String {
+pub fn debug_output(command: &ServerCommand, request: &str) -> String {
     let Ok(mut process) = ServerProcess::start(command) else { return String::new() };
     let _ = process.ask(request);
 

@@ -9,12 +9,13 @@ use super::results::{LevelRow, Outcome, Results};
 use crate::checkers::grader::cases::FailedCase;
 use crate::checkers::grader::cluster::{self, PartialServer};
 use crate::cli::external_server;
-use crate::cli::report::{Failure, ProgressLine};
+use crate::cli::report::{Failure, ProgressLine, timeout_advice};
 use crate::cli::what_if::Table;
 use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{self as engine, Budget, FailingRun, WhatIfReport};
 use crate::i18n::argument_text;
-use crate::model::ExternalProgram;
+use crate::model::program::is_timeout;
+use crate::model::{ExternalProgram, UiText};
 use crate::session::Session;
 use std::sync::Arc;
 
@@ -45,7 +46,8 @@ impl Grader<'_> {
         if external_server::is_cancelled() {
             return Ok(Some(TestFailure::Other));
         }
-        results.add_level(self.cluster_row(&report));
+        let timeout = program.first_error().filter(is_timeout);
+        results.add_level(self.cluster_row(&report, timeout.as_ref()));
 
         if let Some(finding) = cluster::failure(&report) {
             self.explain_run(finding, results)?;
@@ -56,7 +58,9 @@ impl Grader<'_> {
             if let Some(advice) = self.replay_advice(&report) {
                 results.add_paragraph(&advice);
             }
-            return Ok(Some(TestFailure::Other));
+            let Some(timeout) = timeout else { return Ok(Some(TestFailure::Other)) };
+            results.add_paragraph(&timeout_advice(&timeout, self.catalog));
+            return Ok(Some(TestFailure::Incomplete));
         }
 
         for text in self.verdicts(&report) {
@@ -79,10 +83,13 @@ impl Grader<'_> {
         Ok(report?)
     }
 
-    fn cluster_row(&self, report: &WhatIfReport) -> LevelRow {
+    fn cluster_row(&self, report: &WhatIfReport, timeout: Option<&UiText>) -> LevelRow {
         let failure = cluster::failure(report).map(|finding| &finding.failure);
-        let outcome =
-            if failure.is_none() && report.error.is_none() { Outcome::Passed } else { Outcome::Failed };
+        let outcome = match (failure, timeout, &report.error) {
+            (None, Some(_), _) => Outcome::Undecided,
+            (None, None, None) => Outcome::Passed,
+            _ => Outcome::Failed,
+        };
 
         let json_fields = vec![
             ("guarantee", failure.and_then(|failure| failure.guarantee()).into()),
@@ -161,7 +168,7 @@ impl Grader<'_> {
     fn demonstrate_case(&self, level: usize, failed: &FailedCase) -> Result<Option<Demonstration>, Failure> {
         // The server is asked only about what the levels so far have tested.
         let tested_cases = self.cases[..=level].iter().flatten();
-        let partial_server = PartialServer::new(start_server(&self.arguments.command), tested_cases);
+        let partial_server = PartialServer::new(start_server(self.server_command()), tested_cases);
 
         let steps = self.arguments.steps.min(CONSEQUENCE_STEPS);
         let budget = Budget { seed: self.seed(), steps, ..Budget::default() };
@@ -176,7 +183,7 @@ impl Grader<'_> {
         }
 
         // No run of a cluster has failed, so show only the wrong step.
-        let server = start_server(&self.arguments.command);
+        let server = start_server(self.server_command());
         let session = self.cases[level][failed.index].replay(self.suite.protocol, failed, server)?;
         let key = if report.error.is_some() { "try.no-cluster" } else { "try.no-harm" };
         Ok(Some(Demonstration {

@@ -13,11 +13,12 @@ use crate::checkers::grader::levels::TestSuite;
 use crate::checkers::grader::runner::{self, LevelResult};
 use crate::checkers::grader::subject::ServerUnderTest;
 use crate::cli::args::TryArguments;
-use crate::cli::external_server::{self, ProgramLanguage, ServerPrograms};
-use crate::cli::report::Failure;
+use crate::cli::external_server::{self, ProgramLanguage, ServerCommand, ServerPrograms, TimeLimits};
+use crate::cli::report::{Failure, timeout_advice};
 use crate::experiments::what_if::FailingRun;
 use crate::i18n::MessageCatalog;
-use crate::model::{ErrorKind, ExternalProgram, ProgramError};
+use crate::model::program::is_timeout;
+use crate::model::{ErrorKind, ExternalProgram, ProgramError, UiText};
 use crate::sim::Step;
 use crate::util::text::join;
 use serde_json::json;
@@ -61,6 +62,10 @@ impl Grader<'_> {
         self.arguments.seed.unwrap_or(DEFAULT_SEED)
     }
 
+    pub fn server_command(&self) -> ServerCommand {
+        ServerCommand::new(&self.arguments.command, TimeLimits::new(self.arguments.timeout))
+    }
+
     /// Spells the handler names in a text as the server's language does.
     fn spell_handlers(&self, text: &str) -> String {
         ProgramLanguage::of(&self.arguments.command).spell_handlers(text)
@@ -80,8 +85,8 @@ impl Grader<'_> {
 
     /// Tests one level after another, and returns the first failure.
     fn test_levels(&mut self, results: &mut Results) -> Result<Option<TestFailure>, Failure> {
-        let command = &self.arguments.command;
-        let start = || start_server(command);
+        let command = ServerCommand { announces_slow_start: Some(self.catalog), ..self.server_command() };
+        let start = || start_server(command.clone());
         let mut subject = ServerUnderTest::new(&start);
         let mut unimplemented = Vec::new();
 
@@ -98,6 +103,14 @@ impl Grader<'_> {
             {
                 self.give_up(&self.catalog.format(&error), results);
                 return Ok(Some(TestFailure::NotStarted));
+            }
+
+            if let Some(error) = subject.program.first_error().filter(is_timeout) {
+                results.add_level(self.row(level, Outcome::Undecided));
+                self.skip_remaining(results);
+                drop(subject);
+                self.explain_timeout(&error, result.wrong.as_ref(), results)?;
+                return Ok(Some(TestFailure::Incomplete));
             }
 
             results.add_level(self.result_row(level, &result));
@@ -195,10 +208,31 @@ impl Grader<'_> {
         }
     }
 
+    /// Says that a response did not come in time. The case is shown only if the server has answered others, because
+    /// none of its handlers may have run before that.
+    fn explain_timeout(
+        &self,
+        error: &UiText,
+        case: Option<&FailedCase>,
+        results: &mut Results,
+    ) -> Result<(), Failure> {
+        let later_timeout = Some(ProgramError::TimedOut { is_at_start: false });
+        let is_late = |case: &&FailedCase| {
+            violation(&case.step).is_some_and(|reason| reason.program_error == later_timeout)
+        };
+
+        match case.filter(is_late) {
+            Some(case) => self.explain_step(&case.request, &case.step, results)?,
+            None => results.add_paragraph(&self.catalog.format(error)),
+        }
+        results.add_paragraph(&timeout_advice(error, self.catalog));
+        Ok(())
+    }
+
     /// Explains a wrong step, and shows what the server prints while it handles that request.
     pub fn explain_step(&self, request: &str, step: &Step, results: &mut Results) -> Result<(), Failure> {
         let profile = catalog::protocol(self.suite.protocol)?.profile;
-        let printed = external_server::debug_output(&self.arguments.command, request);
+        let printed = external_server::debug_output(&self.server_command(), request);
         let has_printed = !printed.trim().is_empty();
 
         // The error of a server that has exited is part of its output, so it is shown only there.
@@ -225,6 +259,6 @@ impl Grader<'_> {
 }
 
 /// A connection to the server, which starts at the first request and is given up at its first failure.
-pub fn start_server(command: &str) -> Arc<dyn ExternalProgram> {
-    Arc::new(ServerPrograms::fail_fast(command.trim()))
+pub fn start_server(command: ServerCommand) -> Arc<dyn ExternalProgram> {
+    Arc::new(ServerPrograms::fail_fast(command))
 }

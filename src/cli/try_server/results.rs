@@ -21,7 +21,9 @@ pub enum Outcome {
     Failed,
     /// The server leaves the whole level to synod.
     NotImplemented,
-    /// An earlier level has failed.
+    /// The server has not responded in time.
+    Undecided,
+    /// An earlier level has failed or is undecided.
     NotRun,
 }
 
@@ -31,6 +33,7 @@ impl Outcome {
         match self {
             Outcome::Passed => "✓",
             Outcome::Failed => "✕",
+            Outcome::Undecided => "?",
             Outcome::NotImplemented | Outcome::NotRun => " ",
         }
     }

@@ -171,6 +171,9 @@ impl<'a> Printer<'a> {
                 self.print_note(&catalog.format(&harmless_violation(note.guarantee, catalog)));
             }
         }
+        if report.is_all_delegated {
+            self.print_note(catalog.get("what-if.all-delegated"));
+        }
         if let Some(note) = &report.restart_note {
             self.print_note(&catalog.format(note));
         }

@@ -86,10 +86,9 @@ fn assert_no_server_is_left(place: &Place) {
 
 #[test]
 #[cfg(unix)]
-fn a_server_that_crashes_hangs_or_prints_nonsense_is_an_error() {
+fn a_server_that_crashes_or_prints_nonsense_is_an_error() {
     let cases = [
         ("1 / 0", "ZeroDivisionError"),
-        ("time.sleep(600)", "did not respond within 2 seconds"),
         ("os._exit(0)", "exited without a response"),
         ("state['role'] = 'king'; return []", "is not a valid value for `role`"),
         ("return [{'type': 'hello', 'to': 'n2'}]", "`hello` is not a valid message type"),
@@ -109,6 +108,38 @@ fn a_server_that_crashes_hangs_or_prints_nonsense_is_an_error() {
 }
 
 #[test]
+#[cfg(unix)]
+fn a_server_that_hangs_leaves_the_verdict_undecided() {
+    if !has_python() {
+        return;
+    }
+    let place = with_fault("time.sleep(600)");
+    let output = place.synod(&[&["what-if", "--json"][..], &SERVER].concat());
+    assert_eq!(output.code, Some(3), "{output:?}");
+    assert!(output.out.contains(r#""finished":false"#), "{output:?}");
+    // The request to repeat is the one that failed, although later ones were in flight.
+    for part in ["did not respond within 2 seconds", r#""current_term":2"#, "election", "`--timeout 90`"] {
+        assert!(output.err.contains(part), "{part}: {output:?}");
+    }
+    assert_no_server_is_left(&place);
+}
+
+#[test]
+fn a_server_that_leaves_every_step_to_synod_is_not_passed() {
+    if !has_python() {
+        return;
+    }
+    let place = Place::new();
+    place.write("server.py", "import sys\nfor _ in sys.stdin:\n    print('null', flush=True)\n");
+    let output = place.synod(&[&["what-if", "--steps", "200"][..], &SERVER].concat());
+    assert_eq!(output.code, Some(3), "{output:?}");
+    assert!(
+        output.out.contains("leaves every step to synod") && !output.out.contains("no violation"),
+        "{output:?}"
+    );
+}
+
+#[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn nonsense_in_place_of_one_response_is_blamed_on_its_request() {
     if has_python() {
@@ -117,7 +148,7 @@ fn nonsense_in_place_of_one_response_is_blamed_on_its_request() {
             def garbled(value):\n    global is_garbled\n    text = 'oops' if is_garbled else dumps(value)\n    \
             is_garbled = False\n    return text\njson.dumps = garbled";
         place.write("server.py", place.read("server.py").replacen("import json", garble, 1));
-        let error = place.synod(&[&["what-if"][..], &SERVER].concat()).refused();
+        let error = place.synod(&[&["what-if"][..], &SERVER].concat()).err;
         assert!(error.contains("`oops`") && error.contains(r#""current_term":2"#), "{error}");
     }
 }
