@@ -7,6 +7,7 @@
 //! A step is *wrong* if it breaks a rule, and *inconclusive* if a line that is missing from the trace could explain it
 //! as well. In the parameters, `before` is the node before the step, and `out` collects the effects of the step in
 //! [`Effects::list`]: its messages, its timers, and the reasons that name the rules it has followed.
+//!
 //! [`Effects::list`]: crate::protocol::Effects::list
 
 use super::compare::{self, Case};

@@ -1,7 +1,6 @@
 //! Turns the state of the lab into a picture of the cluster, and records the clicks on it.
 //!
-//! The picture is made of [lanes](crate::tui::widgets::lanes), unless the user has chosen the
-//! [ring](crate::tui::widgets::map).
+//! The picture is made of [lanes], unless the user has chosen the [ring](crate::tui::widgets::map).
 
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::lanes::Symbol;
