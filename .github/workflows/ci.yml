@@ -30,13 +30,13 @@ jobs:
     timeout-minutes: ${{ matrix.stages == 'soak' && 180 || 90 }}
     steps:
       - run: apt-get update -qq && apt-get install -qq --no-install-recommends python3-venv
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with: { node-version: 26.15.1 }
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - id: rust
         run: echo "version=$(rustc --version | cut -d ' ' -f 2)" >> "$GITHUB_OUTPUT"
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             /usr/local/cargo/registry

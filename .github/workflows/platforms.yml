@@ -17,6 +17,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
       - run: cargo test --no-fail-fast

@@ -74,6 +74,8 @@ jobs:
       - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - run: rustup toolchain install "$RUST_VERSION" --profile minimal && rustup default "$RUST_VERSION"
+      - uses: actions/setup-node@v7 # for the tests of the JavaScript templates
+        with: { node-version: 26.15.1 }
       - run: .ci/release-binary ${{ matrix.target }}
       - if: runner.os != 'Linux' # which the jobs `ci` and `soak` have tested
         run: .ci/portable-tests --profile dist --target ${{ matrix.target }}
