@@ -72,7 +72,7 @@ impl Undecided {
         lines.push(String::new());
         let reads_stdin = typed.iter().any(|word| word == "-");
         let key = if reads_stdin { "undecided.confirm-piped" } else { "undecided.confirm" };
-        lines.extend(wrap(catalog.get(key), columns));
+        lines.extend(wrap(&catalog.format(&UiText::plain(key).with("count", self.doubts.len())), columns));
         lines.push(format!("  {}", command(typed, &self.confirmations)));
         lines
     }

@@ -135,6 +135,32 @@ fn values() -> Vec<Case> {
     ]
 }
 
+/// Passes that rest on unknown outcomes, although the store may have answered.
+fn statuses() -> Vec<Case> {
+    let results = |last: u32| table("value,result.Ok", &format!("put,7,;get,,7;put,8,;get,,{last}"));
+    let swap = |heading: &str, [yes, no]: [&str; 2]| {
+        table(&format!("old,value,{heading}"), &format!("put,,1,{yes};cas,1,2,{no};get,,2,{yes}"))
+    };
+    vec![
+        case(results(7), "--column result.Ok=read", FAILS),
+        case(results(8), "--column result.Ok=read", PASSES),
+        case(swap("success", ["true", "false"]), "--status cas:false=refused", PASSES),
+        case(swap("status", ["200", "409"]), "--status cas:409=refused", PASSES),
+        case(swap("ok,error", ["true,", "false,nope"]), "--status cas:nope=refused", PASSES),
+        case(swap("ok,error", ["true,false", "false,false"]), "--status cas:false=refused", PASSES),
+        case(table("value,ok", "put,1,true;get,,false"), "--status read:false=not-found", PASSES),
+        case(table("value,success", "put,1,1;put,2,0;get,2,1"), "--status write:0=fail", PASSES),
+        case(table("value,ok", "put,1,false;get,1,true;get,,false"), "--status write:false=fail", PASSES),
+        case(table("value,status", "put,1,ok;put,2,nack;get,2,ok"), "--status write:nack=fail", PASSES),
+        case(table("value,status", "put,1,ok;put,2,durable;get,1,ok"), "--status durable=ok", PASSES),
+        case(
+            table("value,attempt,status", "append,a,1,timeout;append,a,2,ok;read,aa,1,ok"),
+            "`attempt`",
+            PASSES,
+        ),
+    ]
+}
+
 /// Several doubts at once, also beside a question about the reading of a status or a duration.
 fn combinations() -> Vec<Case> {
     let all = "client,start,end,op,value,doc\nA,5,5,read,[1],a\nA,5,5,write,[1],b\nA,0,1,read,7,a";
@@ -196,8 +222,59 @@ fn the_printed_command_settles_texts_times_and_values() {
     );
 }
 
+#[test]
+#[cfg(unix)]
+fn the_printed_command_settles_statuses_that_may_hide_a_violation() {
+    assert_confirmed_in_one_run(statuses(), "en");
+}
+
+#[test]
+fn a_pass_stands_if_a_status_means_no_reply_or_its_meaning_does_not_matter() {
+    for reason in ["timeout", "connection reset"] {
+        let rows = format!("put,,1,true,;cas,1,2,false,{reason};get,,,false,{reason};get,,2,true,");
+        assert_result(&table("old,value,ok,error", &rows), &[], PASSES, "Linearizable");
+    }
+    assert_result(
+        &table("old,value,ok", "put,,1,true;cas,3,2,false;get,,1,true"),
+        &[],
+        PASSES,
+        "Linearizable",
+    );
+}
+
+#[test]
+fn a_doubt_says_what_is_at_stake() {
+    let unknown_column = table("value,doc", "write,1,a;read,1,b");
+    let coarse = format!(
+        "{HEADER}\nA,10:00:00,10:00:00,put,x,1\nB,10:00:00,10:00:00,put,x,2\nC,10:00:00,10:00:00,get,x,1"
+    );
+    for (log, english, chinese) in [
+        (&*unknown_column, "add `--column NAME=ROLE` with", "无法识别 `doc` 列"),
+        (&unknown_column, "If this doubt does not apply", "疑点不成立"),
+        (&table("value,found", "put,1,true;get,1,true"), "whether the key existed before", "此前是否存在"),
+        (&coarse, "can hide a violation", "掩盖错误"),
+        ("A 0 1 read x 0", "says that the store started empty", "表示存储起初为空"),
+    ] {
+        for (language, phrase) in [("en", english), ("zh", chinese)] {
+            let folder = tempfile::tempdir().unwrap();
+            let output = crate::common::program::run(
+                folder.path(),
+                folder.path(),
+                language,
+                &["linearizable", "-"],
+                log,
+            );
+            let squeeze = |text: &str| text.replace([' ', '\n'], "");
+            assert!(squeeze(&output.out).contains(&squeeze(phrase)), "{log}\n{output:?}");
+        }
+    }
+}
+
 fn all_cases() -> Vec<Case> {
-    [columns_and_cells(), texts_and_times(), values(), combinations()].into_iter().flatten().collect()
+    [columns_and_cells(), statuses(), texts_and_times(), values(), combinations()]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 #[test]
@@ -244,6 +321,8 @@ fn what_is_known_to_be_harmless_needs_no_second_run() {
     for log in [
         stale("anything", ["a", "a"]),
         stale("node_id,Term,logIndex,trace_id,port,retries,latency_ms", ["1,1,1,1,1,1,1", "2,2,2,2,2,2,2"]),
+        stale("attempt,attempts,wrongLeaderCount", ["1,1,0", "2,2,3"]),
+        table("value,attempt,status", "write,1,1,ok;write,2,1,timeout;read,nil,2,ok"),
         stale("id,uuid,", ["1,a,0", "2,b,1"]),
         table("value,status,why", "write,1,ok,;write,2,timeout,slow;read,nil,ok,"),
         "client,start,end,op,value,seq\nA,0,1,put,1,1\nA,2,3,put,2,2\nB,4,5,get,1,1".into(),

@@ -421,7 +421,9 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
             // The extra columns mean nothing, and the deletes' counts and the objects are what they seem.
             let first = report(&text, &[&log.options, &settled[..]].concat());
             let confirmations = first["confirm"].as_array().into_iter().flatten().filter_map(Value::as_str);
-            let accepted: Vec<&str> = confirmations.filter(|option| option.starts_with("--accept")).collect();
+            let is_true =
+                |option: &&str| option.starts_with("--accept") || option.ends_with(":false=unknown");
+            let accepted: Vec<&str> = confirmations.filter(is_true).collect();
             let output = check(text.as_bytes(), &[&log.options[..], &accepted].concat());
             assert_eq!(output.code, verdict, "seed {seed}\n{plain}\n{text}\n{output:?}");
 

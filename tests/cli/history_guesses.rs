@@ -258,7 +258,8 @@ fn a_failure_is_doubted_wherever_it_is_logged() {
 #[test]
 fn an_unknown_column_may_be_the_key() {
     let log = "client,start,end,op,user_id,value\nA,0,1,put,x,1\nA,2,3,put,y,2\nB,4,5,get,x,1";
-    assert_settled(log, &[Add("--column user_id=key", PASSES), Add("--accept user_id", FAILS)]);
+    assert_settled(log, &[Add("--accept user_id", FAILS)]);
+    assert_status(log, "--column user_id=key", PASSES);
     assert_status(log, "--column user_id=ignore", FAILS);
     assert_status(&log.replace("put,y", "put,x"), "", FAILS);
 }

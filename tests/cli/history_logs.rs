@@ -37,8 +37,6 @@ fn only_an_explicit_failure_has_no_effect() {
         ("status", json!("OK"), json!("Success"), APPLIED),
         ("Status Code", json!(200), json!(503), UNKNOWN),
         ("outcome", json!(":ok"), json!(":info"), UNKNOWN),
-        ("ok", json!(true), json!(false), UNKNOWN),
-        ("success", json!(1), json!(0), UNKNOWN),
         ("error", json!(null), json!("failed to read the reply, giving up"), UNKNOWN),
         ("err", json!(""), json!("None"), APPLIED),
         ("result", json!("ok"), json!("TimeoutError"), UNKNOWN),
@@ -231,7 +229,7 @@ fn logs_that_invite_a_wrong_guess_get_the_right_verdict() {
     for (name, code, message) in [
         ("missing-key.csv", 1, "`404` as a missing key (1)"),
         ("status-word.csv", 1, "`200 OK` as success (3)"),
-        ("cas-refused.csv", 0, "`--status cas:false=refused`"),
+        ("cas-refused.csv", 3, "--status cas:false=refused"),
         ("shifted-cell.csv", 3, "`expected` has cells"),
         ("shifted-null.jsonl", 0, "write x nil"),
         ("nested-output.jsonl", 0, "`output.value` (read)"),
@@ -366,7 +364,7 @@ fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdi
         (table("value,result", "set,a,true;set,b,false;get,,b"), "--status write:false=fail", 1),
         (durations.into(), "--column response_time=duration", 0),
     ] {
-        assert_result(&log, &[], 3, &format!("with `{options}`"));
+        assert_result(&log, &[], 3, options);
 
         let json = report(&log, &[]);
         for (side, code) in [("accept", code), ("reject", 1 - code)] {
@@ -425,10 +423,10 @@ fn ordinary_columns_and_errors_leave_the_verdict_alone() {
         (table("id,value", "put,1,1;get,2,"), 1),
         (table("idempotency_key,value", "put,a,1;get,b,1"), 0),
         (table("value,timeout", "put,1,500;get,,500"), 1),
-        (table("value,status", "put,1,ok;put,2,wedged;get,1,ok"), 0),
+        (table("value,status", "put,1,ok;put,2,busy;get,1,ok"), 0),
         (table("old,value,status", "put,,1,ok;cas,1,2,no quorum;get,,1,ok"), 0),
-        (table("old,value,error", "put,,1,;cas,1,2,wedged;get,,1,"), 0),
-        (table("value,error", "put,1,;put,2,{};get,1,"), 0),
+        (table("old,value,error", "put,,1,;cas,1,2,busy;get,,1,"), 0),
+        (table("value,error", "put,1,;put,2,wedged;get,1,"), 0),
         (table("value", "put,1;put,2;get,1").replace("end", "response_time"), 1),
         ("client,invoke_time,response_time,op,value\nA,2,3,put,1\nB,4,5,get,".into(), 1),
         ("client,start,response_time,op,value\nA,1002,1003,put,1\nB,1004,1005,get,".into(), 1),

@@ -1,6 +1,6 @@
 //! The report on a history whose verdict depends on [`Assumption`]s, and the options that confirm them.
 
-use super::notes::{about_columns, as_option, quoted};
+use super::notes::{about_columns, as_option, meaning, quoted};
 use super::source::Source;
 use super::{Conclusion, Findings};
 use crate::checkers::client_log::{Assumption, ClientHistory, Column, Doubt, Excerpt, Override, Overrides};
@@ -17,10 +17,12 @@ pub(super) struct Withheld {
     pub report: Undecided,
 }
 
-/// An open question about the reading of a file, and the option that keeps the reader's own answer.
+/// An open question about the reading of a file, and the option that gives the likely answer.
 struct Question {
     text: UiText,
     answer: Override,
+    /// Whether it gets this report even without an [`Assumption`]. The others have a report of their own.
+    needs_command: bool,
 }
 
 impl Withheld {
@@ -55,14 +57,15 @@ impl Withheld {
     }
 
     fn with_answers(findings: &Findings, answered: Vec<Question>) -> Option<Withheld> {
-        if findings.assumptions.is_empty() {
+        if findings.assumptions.is_empty() && !answered.iter().any(|question| question.needs_command) {
             return None;
         }
 
         let mut confirmations: Vec<Confirmation> = answered.iter().map(|it| as_option(&it.answer)).collect();
+        confirmations.dedup();
         confirmations.extend(confirm(&findings.assumptions, &findings.history));
         let mut doubts: Vec<UiText> = answered.into_iter().map(|question| question.text).collect();
-        doubts.extend(describe(&findings.assumptions));
+        doubts.extend(describe(&findings.assumptions, &findings.history));
 
         let likely = UiText::plain(match (findings.history.is_untimed, findings.passes()?) {
             (false, true) => "linearizable.likely-yes",
@@ -80,27 +83,44 @@ impl Withheld {
 /// What keeps the findings from a verdict, as far as options can settle it.
 fn questions(findings: &Findings) -> Vec<Question> {
     match findings.conclusion() {
-        Conclusion::Disputed(dispute) => {
-            let questions = dispute.alternatives.iter().map(|alternative| Question {
-                text: UiText::plain("linearizable.assume-reading")
-                    .with("option", as_option(alternative).as_typed())
-                    .with("other", as_option(&alternative.opposite()).as_typed()),
-                answer: alternative.opposite(),
-            });
-            questions.collect()
-        }
+        Conclusion::Disputed(dispute) => dispute.alternatives.iter().map(about_rival).collect(),
+        Conclusion::Ambiguous(Doubt::ValuesAsStatuses { heading, value }) => vec![Question {
+            text: UiText::plain("linearizable.assume-values")
+                .with("name", quoted(heading))
+                .with("word", quoted(value)),
+            answer: Override::Column(heading.clone(), Column::Read),
+            needs_command: true,
+        }],
         Conclusion::Ambiguous(
             Doubt::DurationUnit { heading, .. } | Doubt::LongDuration(heading) | Doubt::Nanoseconds(heading),
         ) => vec![Question {
             text: UiText::plain("linearizable.assume-unit").with("name", quoted(heading)),
             answer: Override::Column(heading.clone(), Column::Duration),
+            needs_command: false,
         }],
         _ => Vec::new(),
     }
 }
 
+fn about_rival(rival: &Override) -> Question {
+    let answer = rival.opposite();
+    let about_status = match rival {
+        Override::Status(_, word, outcome) if !outcome.is_unknown() => Some(
+            UiText::plain("linearizable.assume-status")
+                .with("word", quoted(word))
+                .with("meaning", meaning(*outcome)),
+        ),
+        Override::Status(..) | Override::Column(..) => None,
+    };
+
+    let needs_command = about_status.is_some();
+    let text = about_status.unwrap_or_else(|| UiText::plain("linearizable.assume-reading"));
+    let text = text.with("option", as_option(rival).as_typed()).with("other", as_option(&answer).as_typed());
+    Question { text, answer, needs_command }
+}
+
 /// One text for each kind of assumption.
-fn describe(assumptions: &[Assumption]) -> Vec<UiText> {
+fn describe(assumptions: &[Assumption], history: &ClientHistory) -> Vec<UiText> {
     let mut columns = Vec::new();
     let mut fields = Vec::new();
     let mut texts = Vec::new();
@@ -108,8 +128,13 @@ fn describe(assumptions: &[Assumption]) -> Vec<UiText> {
         match assumption {
             Assumption::Column(heading) => columns.push(heading),
             Assumption::Field(name) => fields.push(name),
+            Assumption::Attempts(heading) => {
+                texts.push(UiText::plain("linearizable.assume-attempts").with("name", quoted(heading)));
+            }
             Assumption::Cell { heading, example } => {
-                texts.push(quoting("linearizable.assume-cell", example).with("name", quoted(heading)));
+                let is_found = history.notes.columns.contains(&(heading.clone(), Some(Column::Found)));
+                let key = if is_found { "linearizable.assume-found" } else { "linearizable.assume-cell" };
+                texts.push(quoting(key, example).with("name", quoted(heading)));
             }
             Assumption::Text(excerpt) => texts.push(quoting("linearizable.assume-text", excerpt)),
             Assumption::TwentyFourHours([line, other]) => {
@@ -129,9 +154,8 @@ fn describe(assumptions: &[Assumption]) -> Vec<UiText> {
     }
 
     let mut lists = Vec::new();
-    if let Some(first) = columns.first() {
-        let example = as_option(&Override::Column(first.to_string(), Column::Key)).as_typed();
-        lists.push(about_columns("linearizable.assume-columns", columns.into_iter()).with("option", example));
+    if !columns.is_empty() {
+        lists.push(about_columns("linearizable.assume-columns", columns.into_iter()));
     }
     if !fields.is_empty() {
         lists.push(about_columns("linearizable.assume-fields", fields.into_iter()));

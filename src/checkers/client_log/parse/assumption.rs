@@ -11,6 +11,8 @@ use crate::util::text::escape_controls;
 pub(crate) enum Assumption {
     /// This column has no role, and does not matter.
     Column(String),
+    /// Rows that differ only in this column of attempts are separate operations.
+    Attempts(String),
     /// This field does not matter. It belongs to an event of Jepsen or to a whole JSON file, so it can have no role.
     Field(String),
     /// The cells of a column that their operations do not use, of which this is the first, do not matter.
@@ -41,9 +43,10 @@ impl Assumption {
     /// The name by which `--accept` confirms it. Initial values are confirmed by stating them.
     pub(crate) fn name(&self) -> Option<String> {
         let name = match self {
-            Assumption::Column(name) | Assumption::Field(name) | Assumption::Cell { heading: name, .. } => {
-                name
-            }
+            Assumption::Column(name)
+            | Assumption::Attempts(name)
+            | Assumption::Field(name)
+            | Assumption::Cell { heading: name, .. } => name,
             Assumption::Text(_) => "unread-text",
             Assumption::TwentyFourHours(_) => "24-hour-clock",
             Assumption::CoarseTimes => "coarse-times",

@@ -23,7 +23,11 @@ const FAMILIES: [Family; 5] = [
         stems: "term raftterm currentterm logindex raftindex commitindex appliedindex 任期",
         endings: "",
     },
-    Family { stems: "port retries retrycount attempts redirects", endings: "" },
+    Family {
+        stems: "port retries retrycount numretries attempts attemptcount numattempts tries redirects redirectcount \
+                wrongleadercount notleadercount 重试次数",
+        endings: "",
+    },
     Family { stems: "trace span", endings: "id" },
     Family {
         stems: "time timestamp ts datetime walltime logtime servertime starttime endtime responsetime duration \
@@ -37,6 +41,13 @@ const ROW_IDS: &str = "id uuid index idx rowid unnamed";
 /// These identify a request if no client repeats a value, as it would in a retry.
 const REQUEST_IDS: &str = "requestid reqid rid opid operationid callid commandid msgid messageid correlationid \
                            idempotencykey seq seqno seqnum sequence";
+
+/// These number the attempts of a request, each of which may have a row.
+const ATTEMPTS: &str = "attempt attemptno attemptnum attemptnumber try";
+
+pub(super) fn numbers_attempts(heading: &str) -> bool {
+    is_listed(&plain_name(heading), ATTEMPTS)
+}
 
 /// Whether a name is harmless, whatever stands under it.
 pub(super) fn has_harmless_name(heading: &str) -> bool {

@@ -15,8 +15,9 @@ pub(super) const INVOCATION: Hint = Hint("invo call sent request 调用");
 /// Statuses of a read that has found nothing.
 pub(super) const ABSENCE: Hint = Hint("miss absent empty enoent exist nonexist unset 不存在");
 /// Statuses of a compare-and-set that has found another value.
-pub(super) const MISMATCH: Hint =
-    Hint("mismatch nomatch noswap miss unchanged differ stale reject exists condition 不匹配");
+pub(super) const MISMATCH: Hint = Hint(
+    "mismatch nomatch noswap miss unchanged differ stale reject exists condition conflict cas compar version 不匹配",
+);
 /// Statuses of a request that the store has not accepted.
 pub(super) const INVALID: Hint = Hint("invalid illegal malformed");
 pub(super) const NEGATION: Hint = Hint("no not cannot never 未 不 无");

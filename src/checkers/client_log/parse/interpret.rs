@@ -99,7 +99,12 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         self.separators.check()?;
         let without_start = self.entries.without_start.clone();
         let may_have_smaller_unit = self.entries.precision.may_have_smaller_unit();
+        let misread_column = self.entries.values_among_statuses().into_iter().find_map(|status| {
+            let heading = status.column.clone().filter(|heading| self.overrides.column(heading).is_none())?;
+            Some(Doubt::ValuesAsStatuses { heading, value: status.word.clone() })
+        });
         let mut history = self.entries.finish(text, self.layout)?;
+        history.notes.doubt = misread_column.or(history.notes.doubt);
         if let Some(position) = used_ids {
             history.notes.columns[position].1 = Some(Column::Request);
         }

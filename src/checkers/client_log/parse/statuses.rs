@@ -49,8 +49,9 @@ impl<'a> Record<'a, '_> {
 
     fn read_status(&self, cell: &Cell<'a, '_>, column: Column, kind: Kind) -> Parsed<'a, Status> {
         let word = &cell.content.word;
-        // What the user says about an empty `ok` does not turn the empty `error` beside it into an error.
-        let is_no_error = word.is_empty() && column == Column::Error && self.layout.has(Column::Flag);
+        // What the user says about an empty or false `ok` does not turn such an `error` beside it into an error.
+        let is_unset = word.is_empty() || truth(word) == Some(false);
+        let is_no_error = is_unset && column == Column::Error && self.layout.has(Column::Flag);
         let given = self.overrides.outcome(word, kind).filter(|_| !is_no_error);
 
         let outcome = given.or_else(|| Outcome::of_cell(word, column));
