@@ -81,12 +81,13 @@ fn labs(player: &mut Player) {
     }
 }
 
-/// Five nodes that have committed some writes. Before each, the commands of `prepare` run for its number.
-fn after_writes(protocol: &str, writes: usize, prepare: fn(usize) -> String) -> Session {
+/// Five nodes that have committed some writes, to this many keys in turn. Before each write, the commands of `prepare`
+/// run for its number.
+fn after_writes(protocol: &str, writes: usize, keys: usize, prepare: fn(usize) -> String) -> Session {
     let mut script = format!("cluster {protocol} nodes=5\n");
     for number in 0..writes {
         let node = if protocol == "raft" { "leader" } else { "n1" };
-        script += &format!("{}write {node} k{number}={number}\nsettle\n", prepare(number));
+        script += &format!("{}write {node} k{}={number}\nsettle\n", prepare(number), number % keys);
     }
 
     let (session, stop) = Session::from_script(&script).unwrap();
@@ -105,19 +106,25 @@ fn first_election(number: usize) -> String {
 
 fn long_run(player: &mut Player) {
     player.restart("long run");
-    lab::update::open_session(&mut player.state, after_writes("raft", 200, first_election), None);
+    lab::update::open_session(&mut player.state, after_writes("raft", 200, 200, first_election), None);
     use_lab(player);
 }
 
 fn every_key() {
-    for writes in [100, 1_000] {
-        time_every_key(&format!("Raft, {writes} writes"), &after_writes("raft", writes, first_election));
+    let no_election = |_| String::new();
+    for (writes, keys) in [(100, 100), (1_000, 1), (1_000, 1_000)] {
+        let name = format!("{writes} writes, {keys} keys");
+        time_every_key(&format!("Raft, {name}"), &after_writes("raft", writes, keys, first_election));
         time_every_key(
-            &format!("Multi-Paxos, {writes} writes"),
-            &after_writes("multi-paxos", writes, |_| String::new()),
+            &format!("Multi-Paxos, {name}"),
+            &after_writes("multi-paxos", writes, keys, no_election),
         );
     }
-    time_every_key("Raft, 1000 elections", &after_writes("raft", 1_000, election));
+    time_every_key(
+        "Primary-backup, 1000 writes, 1000 keys",
+        &after_writes("passive", 1_000, 1_000, no_election),
+    );
+    time_every_key("Raft, 1000 elections, 1000 keys", &after_writes("raft", 1_000, 1_000, election));
 }
 
 /// Times each key of the lab, each key of the menu that it opens, and each view. All begin at the end of the run, and

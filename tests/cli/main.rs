@@ -14,6 +14,7 @@ mod diagram_phases;
 mod examples;
 mod file_compat;
 mod grader;
+mod growth;
 mod help;
 mod history_assumptions;
 mod history_columns;
