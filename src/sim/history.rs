@@ -48,6 +48,7 @@ pub type MomentId = usize;
 const START: MomentId = 0;
 /// The index of the branch `main`, which every history begins with.
 const MAIN_BRANCH: usize = 0;
+const MAIN_BRANCH_NAME: &str = "main";
 /// What precedes the number in the name of a branch that the user has not named.
 const DEFAULT_BRANCH_PREFIX: &str = "branch-";
 
@@ -99,6 +100,8 @@ pub struct History {
     /// The moments after the start. Moment `n` has index `n - 1`.
     moments: Vec<Moment>,
     branches: Vec<Branch>,
+    /// The index of each branch, by its name.
+    branch_indexes: BTreeMap<String, usize>,
     /// Copies of the cluster: at the start, and at every moment whose depth is a multiple of [`KEYFRAME_INTERVAL`].
     keyframes: BTreeMap<MomentId, Box<dyn Simulation>>,
     /// The activity of each node at the start.
@@ -118,11 +121,12 @@ impl History {
         History {
             moments: Vec::new(),
             branches: vec![Branch {
-                name: String::from("main"),
+                name: MAIN_BRANCH_NAME.into(),
                 fork_point: START,
                 tip: START,
                 own_moments: Vec::new(),
             }],
+            branch_indexes: BTreeMap::from([(MAIN_BRANCH_NAME.into(), MAIN_BRANCH)]),
             keyframes: BTreeMap::from([(START, present.fork())]),
             initial_activities: timeline::activities(&*present),
             present,
@@ -434,18 +438,19 @@ impl History {
 
     /// The index of the branch with this name.
     fn find_branch(&self, name: &str) -> Option<usize> {
-        self.branches.iter().position(|branch| branch.name == name)
+        self.branch_indexes.get(name).copied()
     }
 
     /// Starts a branch at the current moment, and makes it the current branch.
     fn add_branch(&mut self, name: String) {
+        self.branch = self.branches.len();
+        self.branch_indexes.insert(name.clone(), self.branch);
         self.branches.push(Branch {
             name,
             fork_point: self.cursor,
             tip: self.cursor,
             own_moments: Vec::new(),
         });
-        self.branch = self.branches.len() - 1;
     }
 
     /// The name for a branch that the user has not named, such as `branch-2` for the second one.

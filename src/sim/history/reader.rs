@@ -1,6 +1,6 @@
 //! Reads the moments of a history without moving its cursor.
 
-use super::{DETERMINISTIC, History, MomentId};
+use super::{DETERMINISTIC, History, MomentId, START};
 use crate::sim::{Simulation, Step};
 
 /// A separate cursor into a [`History`], with its own copy of the cluster.
@@ -21,18 +21,34 @@ impl HistoryReader {
         &*self.sim
     }
 
-    /// Moves to a moment and returns the step that led to it, if any. Moving to a child moment applies one
-    /// event; any other move replays from a keyframe.
+    /// Moves to a moment and returns the step that led to it, if any.
     pub fn move_to(&mut self, history: &History, id: MomentId) -> Option<Step> {
-        let previous = std::mem::replace(&mut self.position, id);
-        if let Some(moment) = history.moment(id)
-            && moment.parent == previous
+        let moment = history.moment(id);
+        self.skip_to(history, moment.map_or(START, |moment| moment.parent));
+
+        let moment = moment?;
+        self.position = id;
+        Some(self.sim.apply(&moment.event, moment.time).expect(DETERMINISTIC))
+    }
+
+    /// Moves to a moment. It replays the events since the last keyframe, or since its own position if that is later.
+    pub(crate) fn skip_to(&mut self, history: &History, id: MomentId) {
+        let mut skipped = Vec::new();
+        let mut origin = id;
+        while origin != self.position
+            && !history.keyframes.contains_key(&origin)
+            && let Some(moment) = history.moment(origin)
         {
-            return Some(self.sim.apply(&moment.event, moment.time).expect(DETERMINISTIC));
+            skipped.push(moment);
+            origin = moment.parent;
         }
 
-        let (sim, mut steps) = history.replay(id);
-        self.sim = sim;
-        steps.pop().map(|(_, step)| step)
+        if origin != self.position {
+            self.sim = history.cluster_at(origin);
+        }
+        for moment in skipped.into_iter().rev() {
+            self.sim.apply(&moment.event, moment.time).expect(DETERMINISTIC);
+        }
+        self.position = id;
     }
 }

@@ -52,6 +52,8 @@ pub struct EventSummary {
     pub violated_guarantees: Box<[&'static str]>,
     /// The fields that the event changed.
     pub changed_fields: ChangedFields,
+    /// Whether the event changed the status or the epoch of its node.
+    pub has_status_changed: bool,
 }
 
 impl EventSummary {
@@ -60,11 +62,13 @@ impl EventSummary {
         let previous_step = timeline.current_step_number();
         let mut activities = timeline.activities(previous_step);
         let mut changed = ChangedFields::default();
+        let mut has_status_changed = false;
         if let Some((before, after)) = &step.before_and_after {
             activities[after.id.index()] = after.activity();
             changed = ChangedFields::of(before, after);
+            has_status_changed = before.status != after.status || before.epoch != after.epoch;
         }
-        changed.landmark = Landmark::of(step, changed.first_entry);
+        changed.landmark = Landmark::of(step, changed.entries.map(|entries| entries.first));
 
         let route = step.message.as_deref().map(|message| Route {
             from: message.from(),
@@ -83,6 +87,7 @@ impl EventSummary {
             activities,
             violated_guarantees: step.violations.iter().map(|violation| violation.guarantee).collect(),
             changed_fields: changed,
+            has_status_changed,
         }
     }
 }
@@ -124,9 +129,20 @@ fn has_entry(node: &NodeFacts, index: u64) -> bool {
     log.entry(index).is_some_and(|entry| !entry.is_hole())
 }
 
-/// Returns the index after the common prefix of two values of a log field.
-fn first_changed_entry(old: &Datum, new: &Datum) -> Option<u64> {
-    Some(old.log()?.common_prefix_len(new.log()?) + 1)
+/// The indexes outside which two logs are the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct ChangedEntries {
+    first: u64,
+    last: u64,
+}
+
+impl ChangedEntries {
+    /// Compares two values of a log field.
+    fn between(old: &Datum, new: &Datum) -> Option<ChangedEntries> {
+        let (old, new) = (old.log()?, new.log()?);
+        let last = old.last_index().max(new.last_index());
+        Some(ChangedEntries { first: old.common_prefix_len(new) + 1, last })
+    }
 }
 
 fn is_leader(node: &NodeFacts) -> bool {
@@ -138,8 +154,8 @@ fn is_leader(node: &NodeFacts) -> bool {
 pub struct ChangedFields {
     /// A bit for each field, in the order of the protocol's list.
     fields: u64,
-    /// The index of the first log entry that was added, changed or deleted, if any was.
-    first_entry: Option<u64>,
+    /// The log entries that were added, changed or deleted, if the log field has changed.
+    entries: Option<ChangedEntries>,
     /// What makes the event notable, if anything.
     landmark: Option<Landmark>,
     /// Whether the node crashed, restarted, paused or resumed.
@@ -159,8 +175,8 @@ impl ChangedFields {
 
             changed.fields |= 1 << index;
             if after.profile.log_field == Some(*field) {
-                changed.first_entry =
-                    first_changed_entry(&before.read(field.whole()), &after.read(field.whole()));
+                changed.entries =
+                    ChangedEntries::between(&before.read(field.whole()), &after.read(field.whole()));
             }
         }
         changed
@@ -178,11 +194,10 @@ impl ChangedFields {
 
     /// Whether this part may have changed.
     pub fn may_change(self, part: FieldPart, profile: &Profile) -> bool {
-        // The log entries before the first changed one are the same.
         let selector = part.selector;
         if let Selector::Index(index) = selector
             && profile.log_field == Some(part.field)
-            && self.first_entry.is_some_and(|first_changed| index < first_changed)
+            && self.entries.is_some_and(|entries| index < entries.first || index > entries.last)
         {
             return false;
         }

@@ -66,7 +66,7 @@ fn an_event_records_the_changed_fields() {
     }
     assert!(!has(1, LOG.whole()) && !touch(1).has_run_state_changed && !has(1, LOG.index(1)));
     assert!(has(3, ROLE.whole()) && has(3, NEXT.whole()) && !has(3, TERM.whole()));
-    assert!(has(4, LOG.whole()) && has(4, LOG.index(1)) && has(4, LOG.index(7)));
+    assert!(has(4, LOG.whole()) && has(4, LOG.index(1)) && !has(4, LOG.index(7)));
     assert!(has(5, LOG.index(2)) && !has(5, LOG.index(1)));
     assert!(touch(6).has_run_state_changed && has(6, ROLE.whole()) && !has(6, TERM.whole()));
 }
