@@ -135,7 +135,7 @@ impl StepDescription {
             let Some(rule) = action.rule else { continue };
             let Some(check) =
                 ChangedCheck::behind(rule, context.step, context.history, context.previous, || {
-                    context.cluster.facts()
+                    context.cluster.facts_without_messages()
                 })
             else {
                 continue;

@@ -4,22 +4,29 @@
 //! contents. Its methods are those of a `BTreeMap`.
 
 use crate::model::SharedMap;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{RangeFrom, RangeInclusive};
 
 /// A map from numbers to values that is cheap to copy. Each entry repeats its key, so that iterators can borrow it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct OrderedMap<V: Clone>(SharedMap<(u64, V)>);
+pub struct OrderedMap<V: Clone> {
+    entries: SharedMap<(u64, V)>,
+    len: usize,
+}
 
 impl<V: Clone> Default for OrderedMap<V> {
     fn default() -> Self {
-        OrderedMap(SharedMap::default())
+        OrderedMap { entries: SharedMap::default(), len: 0 }
     }
 }
 
 impl<V: Clone + PartialEq> OrderedMap<V> {
     pub fn get(&self, key: &u64) -> Option<&V> {
-        self.0.get(*key).map(|(_, value)| value)
+        self.entries.get(*key).map(|(_, value)| value)
+    }
+
+    pub fn get_key_value(&self, key: &u64) -> Option<(&u64, &V)> {
+        self.entries.get(*key).map(|(key, value)| (key, value))
     }
 
     pub fn contains_key(&self, key: &u64) -> bool {
@@ -27,7 +34,23 @@ impl<V: Clone + PartialEq> OrderedMap<V> {
     }
 
     pub fn insert(&mut self, key: u64, value: V) {
-        self.0.insert(key, (key, value));
+        if self.entries.insert(key, (key, value)).is_none() {
+            self.len += 1;
+        }
+    }
+
+    pub fn remove(&mut self, key: &u64) -> Option<V> {
+        let (_, value) = self.entries.remove(*key)?;
+        self.len -= 1;
+        Some(value)
+    }
+
+    pub fn len(&self) -> usize {
+        self.len
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.len == 0
     }
 
     pub fn range(&self, keys: RangeFrom<u64>) -> Iter<'_, V> {
@@ -42,6 +65,10 @@ impl<V: Clone + PartialEq> OrderedMap<V> {
         self.iter().map(|(key, _)| key)
     }
 
+    pub fn first_key_value(&self) -> Option<(&u64, &V)> {
+        self.iter().next()
+    }
+
     pub fn last_key_value(&self) -> Option<(&u64, &V)> {
         self.iter().next_back()
     }
@@ -49,8 +76,14 @@ impl<V: Clone + PartialEq> OrderedMap<V> {
     /// The entries that `old` lacks or has with another value, in order. After one update, this is as fast as a lookup.
     pub fn changes_since(&self, old: &Self) -> Vec<&(u64, V)> {
         let mut changes = Vec::new();
-        self.0.for_each_changed(&old.0, |entry| changes.push(entry));
+        self.entries.for_each_changed(&old.entries, |entry| changes.push(entry));
         changes
+    }
+
+    /// The keys that have another value in the other map, or are in only one of the two.
+    pub fn differing_keys(&self, other: &Self) -> BTreeSet<u64> {
+        let changes = self.changes_since(other).into_iter().chain(other.changes_since(self));
+        changes.map(|(key, _)| *key).collect()
     }
 
     pub fn to_map(&self) -> BTreeMap<u64, V> {
@@ -68,13 +101,22 @@ impl<V: Clone + PartialEq> From<&BTreeMap<u64, V>> for OrderedMap<V> {
     }
 }
 
+impl<'a, V: Clone + PartialEq> IntoIterator for &'a OrderedMap<V> {
+    type Item = (&'a u64, &'a V);
+    type IntoIter = Iter<'a, V>;
+
+    fn into_iter(self) -> Iter<'a, V> {
+        self.iter()
+    }
+}
+
 /// The direction in which [`SharedMap::first_in`] searches a range.
 const ASCENDING: bool = false;
 const DESCENDING: bool = true;
 
 /// An iterator over entries in the order of their keys. Each step looks up the next key in the range that is left.
 #[derive(Clone)]
-pub(crate) struct Iter<'a, V: Clone> {
+pub struct Iter<'a, V: Clone> {
     map: &'a OrderedMap<V>,
     /// The range of keys that is left, or `None` at the end.
     unvisited: Option<RangeInclusive<u64>>,
@@ -85,7 +127,7 @@ impl<'a, V: Clone> Iterator for Iter<'a, V> {
 
     fn next(&mut self) -> Option<Self::Item> {
         let keys = self.unvisited.take()?;
-        let (lowest, value) = self.map.0.first_in(&keys, ASCENDING)?;
+        let (lowest, value) = self.map.entries.first_in(&keys, ASCENDING)?;
         if lowest < keys.end() {
             self.unvisited = Some(lowest + 1..=*keys.end());
         }
@@ -96,7 +138,7 @@ impl<'a, V: Clone> Iterator for Iter<'a, V> {
 impl<V: Clone> DoubleEndedIterator for Iter<'_, V> {
     fn next_back(&mut self) -> Option<Self::Item> {
         let keys = self.unvisited.take()?;
-        let (highest, value) = self.map.0.first_in(&keys, DESCENDING)?;
+        let (highest, value) = self.map.entries.first_in(&keys, DESCENDING)?;
         if highest > keys.start() {
             self.unvisited = Some(*keys.start()..=highest - 1);
         }
@@ -110,6 +152,9 @@ mod tests {
     use proptest::prelude::{Strategy, any, prop_oneof, proptest};
     use std::collections::BTreeMap;
 
+    /// An update with this value removes its key.
+    const REMOVAL: u8 = 0;
+
     fn entries() -> impl Strategy<Value = BTreeMap<u64, u8>> {
         let key = prop_oneof![0..40_u64, 0..5_000_u64, any::<u64>(), u64::MAX - 2..=u64::MAX];
         proptest::collection::btree_map(key, 0..3_u8, 0..12)
@@ -122,10 +167,15 @@ mod tests {
             let mut map = before.clone();
             let mut expected = old.clone();
             for (key, value) in updates {
-                map.insert(key, value);
-                expected.insert(key, value);
+                if value == REMOVAL {
+                    assert_eq!(map.remove(&key), expected.remove(&key));
+                } else {
+                    map.insert(key, value);
+                    expected.insert(key, value);
+                }
             }
 
+            assert_eq!(map.len(), expected.len());
             assert_eq!(map.to_map(), expected);
             assert!(map.range(from..).rev().eq(expected.range(from..).rev()));
             let changed = expected.iter().filter(|(key, value)| old.get(key) != Some(value));

@@ -122,21 +122,32 @@ impl<V: Clone> SharedMap<V> {
         self.slot_mut(key).replace(value)
     }
 
+    /// Removes a key, and returns its value.
+    pub(crate) fn remove(&mut self, key: u64) -> Option<V> {
+        self.get(key)?;
+        TrieNode::remove(&mut self.root, key, self.levels - 1)
+    }
+
     /// Visits the entries that `old` lacks or has with another value, in key order. The parts that both maps share are
     /// skipped, so after one update this takes as long as a lookup.
     pub(crate) fn for_each_changed<'a>(&'a self, old: &Self, mut visit: impl FnMut(&'a V))
     where
         V: PartialEq,
     {
-        let Some(root) = &self.root else { return };
-
-        // The nodes of two tries correspond to each other only if the tries are equally high.
-        let old_root = if old.levels == self.levels { old.root.as_ref() } else { None };
-        TrieNode::each_unshared(root, old_root, ROOT_PREFIX, &mut |key, value| {
+        self.for_each_unshared(old, |key, value| {
             if old.get(key) != Some(value) {
                 visit(value);
             }
         });
+    }
+
+    /// Like [`SharedMap::for_each_changed`], but it compares no values, and so also visits some unchanged neighbors.
+    pub(crate) fn for_each_unshared<'a>(&'a self, old: &Self, mut visit: impl FnMut(u64, &'a V)) {
+        let Some(root) = &self.root else { return };
+
+        // The nodes of two tries correspond to each other only if the tries are equally high.
+        let old_root = if old.levels == self.levels { old.root.as_ref() } else { None };
+        TrieNode::each_unshared(root, old_root, ROOT_PREFIX, &mut visit);
     }
 
     /// Returns the slot for a key's value, after creating or copying the path to it.
@@ -192,6 +203,29 @@ impl<V: Clone + Hash> Hash for SharedMap<V> {
             (key, value).hash(hasher);
         });
         count.hash(hasher);
+    }
+}
+
+impl<V: Clone> TrieNode<V> {
+    /// Removes a key from a subtree that has `level` levels below it. A node that becomes empty is dropped, so that
+    /// searches need not look into it.
+    fn remove(subtree: &mut Option<Arc<Self>>, key: u64, level: u32) -> Option<V> {
+        let index = child_index(key, level);
+        let (removed, is_empty) = match Arc::make_mut(subtree.as_mut()?) {
+            TrieNode::Inner(children) => {
+                let removed = TrieNode::remove(&mut children[index], key, level - 1);
+                (removed, children.iter().all(Option::is_none))
+            }
+            TrieNode::Leaf(values) => {
+                let removed = values[index].take();
+                (removed, values.iter().all(Option::is_none))
+            }
+        };
+
+        if is_empty {
+            *subtree = None;
+        }
+        removed
     }
 }
 

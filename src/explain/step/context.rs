@@ -138,7 +138,7 @@ impl<'a> StepContext<'a> {
         if self.cluster.config().hides_bugs {
             None
         } else {
-            Some(self.cluster.facts().injected_bugs.contains(&bug))
+            Some(self.cluster.facts_without_messages().injected_bugs.contains(&bug))
         }
     }
 }

@@ -5,8 +5,8 @@
 //! [`fields!`]: crate::protocol::macros
 
 use super::Active;
-use crate::model::Datum;
 use crate::model::DiagramPosition::{CardWithoutName, Table};
+use crate::model::{Datum, Log};
 use crate::protocol::DISK;
 
 fields! {
@@ -19,6 +19,7 @@ fields! {
         why_name: "executed",
         storage: DISK,
         read: |server| Datum::Commands(server.disk.executed.clone()),
+        changes: |before, after| appended_commands(&before.disk.executed, &after.disk.executed),
         diagram: Table,
     }
 
@@ -29,6 +30,16 @@ fields! {
         why_name: "store",
         storage: DISK,
         read: |server| &server.disk.store,
+        changes: |before, after| after.disk.store.changes_since(&before.disk.store).map(Into::into),
         diagram: CardWithoutName,
     }
+}
+
+/// The commands by which `new` continues `old`, by their indexes, or `None` if it does not continue it.
+fn appended_commands(old: &Log, new: &Log) -> Option<Datum> {
+    if new.common_prefix_len(old) < old.last_index() {
+        return None;
+    }
+    let appended = new.slice(old.last_index(), new.last_index()).to_vec();
+    Some(Datum::Slots(appended.into_iter().map(|(index, entry)| (index, entry.command.into())).collect()))
 }

@@ -5,7 +5,7 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::fields::{Accepted, PROMISED, PROPOSER, SLOTS};
-use super::{Disk, Out, Proposer, SlotProposal, SlotValue};
+use super::{Disk, Out, Proposer, SlotMap, SlotProposal, SlotValue};
 use crate::model::{Ballot, NodeId};
 use crate::protocol::World;
 use crate::protocol::paxos::bugs::{self, VALUE_IF_NONE_REPORTED};
@@ -31,7 +31,7 @@ fn lose_state(disk: &mut Disk, out: &mut Out) {
     }
 
     let reason = out.because(&RESTART).with_old_value("promised", disk.promised, &PROMISED);
-    reason.with_old_value("accepted", Accepted(&disk.accepted), &SLOTS).violated_by(bug);
+    reason.with_old_value("accepted", Accepted(&SlotMap::from(&*disk.accepted)), &SLOTS).violated_by(bug);
 
     disk.promised = None;
     if forgets_all {

@@ -49,6 +49,7 @@ fields! {
         why_name: "store",
         storage: DISK,
         read: |server| &server.disk.store,
+        changes: |before, after| after.disk.store.changes_since(&before.disk.store).map(Into::into),
         diagram: CardWithoutName,
     }
 

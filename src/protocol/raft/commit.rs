@@ -62,12 +62,21 @@ impl Raft {
     /// Rules for Servers, All Servers: if commitIndex > lastApplied, apply the next entries in order (§5.3).
     pub(super) fn commit_and_apply(&mut self, commit: u64, out: &mut Out) {
         self.resume_applying(commit);
+        if self.starts_over(commit, out) {
+            self.apply_from_start(commit, out);
+        } else {
+            self.apply_up_to(commit, out);
+        }
+        self.commit_index = commit;
+    }
+
+    /// Applies the entries after the last applied one, up to `commit`.
+    pub(super) fn apply_up_to(&mut self, commit: u64, out: &mut Out) {
         let entries = self.disk.log.slice(self.applied.last_index(), commit);
         entries.append_to(&mut self.applied);
         for (index, entry) in entries.to_vec() {
             self.execute(index, entry, out);
         }
-        self.commit_index = commit;
     }
 
     /// Applies one entry. The leader that appended it then responds to the client.

@@ -60,7 +60,7 @@ pub(crate) struct HeartbeatRounds {
     /// The first round since the quorum timer started.
     quorum_check_start: u64,
     /// The reads that are waiting for a round or for a commit.
-    pub(crate) pending_reads: Vec<read_index::PendingRead>,
+    pub(crate) pending_reads: read_index::PendingReads,
 }
 
 impl Raft {

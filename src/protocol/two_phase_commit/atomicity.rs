@@ -77,16 +77,18 @@ impl TwoPhaseCommit {
 /// Adds to the history the transactions that a step has opened or committed.
 pub(super) fn record(history: &mut SafetyHistory, change: &NodeChange<'_>) {
     let (before, after) = change.states_as::<TwoPhaseCommit>();
-    for (number, transaction) in &after.open {
+    for (number, transaction) in after.open.changes_since(&before.open) {
         if !before.open.contains_key(number) {
             // A coordinator that has lost its disk uses the numbers again, for new transactions.
             let outcome = history.record_mut::<Outcomes>().entry(*number);
             outcome.participants = transaction.participants;
-            outcome.is_decided = false;
+            outcome.is_decided = after.disk.has_committed(*number);
         }
     }
-    for number in before.open.keys().filter(|number| after.disk.has_committed(**number)) {
-        history.record_mut::<Outcomes>().entry(*number).is_decided = true;
+    for number in after.disk.differences(&before.disk) {
+        if before.open.contains_key(&number) && after.disk.has_committed(number) {
+            history.record_mut::<Outcomes>().entry(number).is_decided = true;
+        }
     }
 
     if let Some(number) = before.transaction_in_doubt()

@@ -11,6 +11,7 @@
 
 use super::coordinator::{OpenTransaction, commit_result, ticket};
 use super::indexed_disk::IndexedDisk;
+use super::open::OpenTransactions;
 use super::{
     Disk, INQUIRE_TIMER, Message, MessageBody, Out, TransactionState, TwoPhaseCommit, VOTE_TIMEOUT, message,
 };
@@ -242,8 +243,8 @@ impl ExternalStep {
         before: &TwoPhaseCommit,
         expected: &TwoPhaseCommit,
         now: u64,
-    ) -> BTreeMap<u64, OpenTransaction> {
-        let mut open = BTreeMap::new();
+    ) -> OpenTransactions {
+        let mut open = OpenTransactions::default();
         for (number, &Votes { participants, yes }) in &self.open {
             let known = before.open.get(number).or(expected.open.get(number));
             let command = known.map_or_default(|transaction| transaction.command.clone());

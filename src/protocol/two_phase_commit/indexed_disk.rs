@@ -56,8 +56,6 @@ impl IndexedDisk {
 
     /// The transactions that have another state on the other disk, or are on only one of the two.
     pub fn differences(&self, other: &IndexedDisk) -> BTreeSet<u64> {
-        let changed_here = self.transactions.changes_since(&other.transactions);
-        let changed_in_other = other.transactions.changes_since(&self.transactions);
-        changed_here.into_iter().chain(changed_in_other).map(|(number, _)| *number).collect()
+        self.transactions.differing_keys(&other.transactions)
     }
 }

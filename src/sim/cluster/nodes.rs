@@ -235,6 +235,9 @@ impl<P: Protocol> Cluster<P> {
             Some(_) => std::mem::take(&mut self.host_mut(id).disk),
             None => self.host(id).disk.clone(),
         };
-        self.run_node(id, None, |node, out| *node = P::boot(id, disk, out))
+        self.run_node(id, None, |node, out| {
+            let previous = std::mem::replace(node, P::boot(id, disk, out));
+            node.inherit_caches(&previous);
+        })
     }
 }

@@ -62,7 +62,7 @@ fn number(value: Option<Datum>) -> u64 {
 
 fn slots(node: &NodeFacts, field: &str) -> Vec<(u64, Datum)> {
     let Some(Datum::Slots(slots)) = node.field(field) else { panic!("{field} has no slots") };
-    slots
+    slots.to_vec()
 }
 
 impl PaxosFacts {

@@ -144,7 +144,7 @@ fn refine_multi(description: &mut StepDescription) {
     elections::refine(description);
 
     if let Some(promise) = description.action_mut(&multi::PROMISE) {
-        let is_empty = *promise.value("accepted") == Datum::Slots(Vec::new());
+        let is_empty = *promise.value("accepted") == Datum::Slots(Default::default());
         let key =
             if is_empty { "rule.multi-paxos.promise.nothing" } else { "rule.multi-paxos.promise.reports" };
         promise.set_cause(key).set_answer("rule.because.paxos.promise");
@@ -497,7 +497,7 @@ fn explain_hopeless_count(statements: &mut [Statement], context: &StepContext<'_
     let mut counts = statements.iter_mut().filter(|statement| statement.follows(&ACCEPTED_MISSING));
     let Some(count) = counts.find(|count| !count.is_span()) else { return };
     let Datum::Ballot(ballot) = *count.value("ballot") else { return };
-    let facts = context.cluster.facts();
+    let facts = context.cluster.facts_without_messages();
 
     let is_single_decree = facts.profile.liveness.is_single_decree;
     let voters = if is_single_decree {

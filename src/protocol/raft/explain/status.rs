@@ -95,7 +95,7 @@ pub(crate) fn pending_read_tally(number: u64, facts: &Facts) -> Option<Tally> {
     let request = facts.clients.get(number - 1).filter(|_| std::ptr::eq(facts.profile, &PROFILE))?;
     let leader: &Raft = facts.node(request.node)?.state_as();
     let rounds = &leader.extensions.rounds;
-    let read = rounds.pending_reads.iter().find(|read| read.request == number)?;
+    let read = rounds.pending_reads.of_request(number)?;
 
     let Some(index) = read.index else {
         // The read waits for the leader's first commit.

@@ -6,7 +6,6 @@
 use crate::model::{Command, Entry, RandomSource, StoreValue};
 use crate::protocol::World;
 use crate::protocol::raft::{Out, Raft, SERIALS, rules};
-use std::sync::Arc;
 
 /// The serial number of an entry that is not checked for duplicates. Requests are numbered from 1.
 pub(crate) const NO_SERIAL: u64 = 0;
@@ -25,8 +24,7 @@ impl Raft {
         command: &Command,
         out: &mut Out,
     ) -> Option<StoreValue> {
-        if let Some((first_index, first_result)) =
-            self.extensions.executed_requests.get(&entry.request_number)
+        if let Some((first_index, first_result)) = self.extensions.executed_requests.get(entry.request_number)
         {
             let reason = out.because(&rules::SERIAL_KNOWN).with("command", command);
             reason.with("number", entry.request_number).with("index", index).with("first", *first_index);
@@ -38,8 +36,7 @@ impl Raft {
 
         // Without the option, no entry has a serial number, and no request is remembered.
         if entry.request_number != NO_SERIAL {
-            Arc::make_mut(&mut self.extensions.executed_requests)
-                .insert(entry.request_number, (index, value.clone()));
+            self.extensions.executed_requests.insert(entry.request_number, (index, value.clone()));
         }
         value
     }

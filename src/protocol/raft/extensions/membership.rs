@@ -41,10 +41,13 @@ use crate::model::{
     AdminCommand, Command, Config, Entry, Event, JointConfiguration, NodeId, NodeSet, Ticket, UiText,
 };
 use crate::protocol::World;
+use crate::protocol::cache::Cache;
 use crate::protocol::raft::fields::{LOG, MEMBERS, ROLE};
 use crate::protocol::raft::{ELECTION, INITIAL_MEMBERS, JOINT, Out, Raft, Role, WITNESSES, rules};
+use entries::ChangeEntries;
 
 mod change;
+mod entries;
 
 /// A client's request to change the members.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -74,6 +77,8 @@ pub(crate) struct Members {
     pub(super) in_progress: Option<ChangeRequest>,
     /// The index of this leader's last configuration entry that has no reply, or 0.
     pub(super) unanswered_index: u64,
+    /// Those of the log as it was when the configuration was last adopted.
+    change_entries: Cache<ChangeEntries>,
 }
 
 impl Members {
@@ -174,6 +179,10 @@ impl Raft {
 
     /// Adopts the newest configuration in the log.
     pub(crate) fn reload_configuration(&mut self, world: &World) {
+        if world.config.option_number(&INITIAL_MEMBERS).is_some() {
+            self.extensions.members.change_entries = Cache(self.change_entries());
+        }
+
         let (index, newest) = self.configuration_at(self.last_index(), world);
         let (_, previous) = self.configuration_at(index.saturating_sub(1), world);
 
@@ -185,6 +194,10 @@ impl Raft {
         members.previous_voters = previous.voters;
     }
 
+    fn change_entries(&self) -> ChangeEntries {
+        self.extensions.members.change_entries.0.of_log(&self.disk.log)
+    }
+
     /// The newest configuration up to an index, with the index of its entry.
     pub(crate) fn configuration_at(&self, index: u64, world: &World) -> (u64, Configuration) {
         // Without the option, all servers vote, and that never changes.
@@ -192,11 +205,11 @@ impl Raft {
             return (0, initial_configuration(usize::from(world.config.nodes), world));
         };
 
-        let log = self.disk.log.up_to(index);
-        let entry_index = log.last_index_where(|entry| configuration_in(entry, world).is_some());
+        let configuration_of = |index| configuration_in(self.disk.log.entry(index)?, world);
+        let changes = self.change_entries();
+        let entry_index = changes.up_to(index).find(|index| configuration_of(*index).is_some()).unwrap_or(0);
         if entry_index > self.disk.snapshot_index()
-            && let Some(configuration) =
-                log.entry(entry_index).and_then(|entry| configuration_in(entry, world))
+            && let Some(configuration) = configuration_of(entry_index)
         {
             return (entry_index, configuration);
         }

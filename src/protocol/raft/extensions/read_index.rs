@@ -15,6 +15,7 @@ use crate::model::{Command, ReadMode, ReadResult, Rule, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE, STORE};
 use crate::protocol::raft::{Out, Raft, Role, rules};
+use rpds::{QueueSync, RedBlackTreeMapSync};
 
 /// The read modes; the first is the default.
 pub const MODES: &[ReadMode] =
@@ -36,14 +37,36 @@ pub(crate) struct PendingRead {
 }
 
 impl PendingRead {
-    /// Whether this is a ReadIndex read whose round has started, and is among the rounds up to `confirmed_round`.
-    fn is_confirmed(&self, confirmed_round: u64) -> bool {
-        self.index.is_some() && self.round != NO_ROUND && self.round <= confirmed_round
-    }
-
     /// Whether this read was appended to the log at this index.
     pub(crate) fn is_logged_at(&self, index: u64) -> bool {
         self.round == NO_ROUND && self.index == Some(index)
+    }
+}
+
+/// A leader's pending reads, by what they wait for. Every step copies them, so the copies share their contents.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct PendingReads {
+    /// The reads that wait for the leader's first commit, oldest first.
+    unstarted: QueueSync<PendingRead>,
+    /// The reads that wait for a majority to answer their round. Each starts a round of its own.
+    by_round: RedBlackTreeMapSync<u64, PendingRead>,
+    /// The reads that wait for their entry to be applied.
+    by_log_index: RedBlackTreeMapSync<u64, PendingRead>,
+}
+
+impl PendingReads {
+    /// The pending read of the request with this number.
+    pub(crate) fn of_request(&self, request: u64) -> Option<&PendingRead> {
+        let mut reads = self.by_round.values().chain(&self.unstarted).chain(self.by_log_index.values());
+        reads.find(|read| read.request == request)
+    }
+
+    fn add(&mut self, read: PendingRead) {
+        match read.index {
+            None => self.unstarted.enqueue_mut(read),
+            Some(index) if read.is_logged_at(index) => self.by_log_index.insert_mut(index, read),
+            Some(_) => self.by_round.insert_mut(read.round, read),
+        }
     }
 }
 
@@ -74,7 +97,7 @@ impl Raft {
         out.because(&rules::READ_AS_ENTRY).reading_new(&ROLE).with("key", &key).with("index", index);
 
         let read = PendingRead { request, key, index: Some(index), round: NO_ROUND };
-        self.extensions.rounds.pending_reads.push(read);
+        self.extensions.rounds.pending_reads.add(read);
         self.broadcast_entries(out);
         self.advance_commit(out);
     }
@@ -91,7 +114,7 @@ impl Raft {
 
         let index = self.start_read_index(&key, out);
         let read = PendingRead { request, key, index, round: self.extensions.rounds.last };
-        self.extensions.rounds.pending_reads.push(read);
+        self.extensions.rounds.pending_reads.add(read);
     }
 
     /// Notes the commit index and sends a round; `None` before an entry of the leader's own term is committed.
@@ -114,7 +137,7 @@ impl Raft {
 
     /// Whether a read is waiting for an entry of the leader's own term to be committed.
     pub(crate) fn read_needs_noop(&self) -> bool {
-        self.extensions.rounds.pending_reads.iter().any(|read| read.index.is_none())
+        !self.extensions.rounds.pending_reads.unstarted.is_empty()
     }
 
     /// Whether an entry of the leader's own term is committed: before that, it does not know all committed entries.
@@ -124,9 +147,10 @@ impl Raft {
 
     /// Removes and returns the read that this leader has appended at an index, if there is one.
     pub(crate) fn take_logged_read(&mut self, index: u64) -> Option<PendingRead> {
-        let pending = &mut self.extensions.rounds.pending_reads;
-        let position = pending.iter().position(|read| read.is_logged_at(index))?;
-        Some(pending.remove(position))
+        let logged = &mut self.extensions.rounds.pending_reads.by_log_index;
+        let read = logged.get(&index)?.clone();
+        logged.remove_mut(&index);
+        Some(read)
     }
 
     /// Answers a read whose entry is being applied.
@@ -134,45 +158,55 @@ impl Raft {
         self.answer(&rules::READ_FROM_LOG, read.key, read.request, out);
     }
 
-    /// Answers every read whose round a majority has answered. Its index has then been applied, because entries are
-    /// applied as soon as they are committed.
+    /// Continues the ReadIndex reads that no longer have to wait.
     pub(crate) fn answer_reads(&mut self, out: &mut Out) {
-        if self.role != Role::Leader || self.extensions.rounds.pending_reads.is_empty() {
+        let pending = &self.extensions.rounds.pending_reads;
+        if self.role != Role::Leader || (pending.by_round.is_empty() && pending.unstarted.is_empty()) {
             return;
         }
 
-        let world = out.world;
-        let skips_round = world.has_bug(&rules::LEADER_LOCAL_READ) && world.config.format >= RunFormat::V4;
-        let mut confirmed = self.confirmed_round(&world);
+        self.answer_confirmed_reads(out);
+        if self.has_committed_own_term() {
+            let unstarted = std::mem::take(&mut self.extensions.rounds.pending_reads.unstarted);
+            for read in &unstarted {
+                self.start_waiting_read(read.clone(), out);
+            }
+        }
+    }
 
-        for mut read in std::mem::take(&mut self.extensions.rounds.pending_reads) {
-            // 1. A read that was waiting for the leader's first commit can start its round now.
-            let may_start = read.index.is_none() && self.has_committed_own_term();
-            if may_start && skips_round {
-                self.answer_unconfirmed(read.key, read.request, out);
-                continue;
-            }
-            if may_start {
-                read.index = self.start_read_index(&read.key, out);
-                read.round = self.extensions.rounds.last;
-                // A leader that is a majority by itself confirms a round by starting it. Older saved runs miss that.
-                if world.config.format >= RunFormat::V3 {
-                    confirmed = self.confirmed_round(&world);
-                }
-            }
+    /// Answers every read whose round a majority has answered. Its index has then been applied, because entries are
+    /// applied as soon as they are committed.
+    fn answer_confirmed_reads(&mut self, out: &mut Out) {
+        let confirmed = self.confirmed_round(&out.world);
+        while let Some((_, oldest)) = self.extensions.rounds.pending_reads.by_round.first()
+            && oldest.round <= confirmed
+        {
+            let read = oldest.clone();
+            self.extensions.rounds.pending_reads.by_round.remove_mut(&read.round);
+            self.answer(&rules::READ_AFTER_ROUND, read.key, read.request, out);
+        }
+    }
 
-            // 2. Answer the read, or keep it.
-            if read.is_confirmed(confirmed) {
-                self.answer(&rules::READ_AFTER_ROUND, read.key, read.request, out);
-            } else {
-                self.extensions.rounds.pending_reads.push(read);
-            }
+    /// Starts the round of a read that was waiting for the leader's first commit.
+    fn start_waiting_read(&mut self, mut read: PendingRead, out: &mut Out) {
+        let format = out.world.config.format;
+        if out.world.has_bug(&rules::LEADER_LOCAL_READ) && format >= RunFormat::V4 {
+            return self.answer_unconfirmed(read.key, read.request, out);
+        }
+
+        read.index = self.start_read_index(&read.key, out);
+        read.round = self.extensions.rounds.last;
+        self.extensions.rounds.pending_reads.add(read);
+
+        // A leader that is a majority by itself confirms a round by starting it. Older saved runs miss that.
+        if format >= RunFormat::V3 {
+            self.answer_confirmed_reads(out);
         }
     }
 
     /// Answers a read from this server's state machine, and gives `rule` as the reason.
     fn answer(&self, rule: &'static Rule, key: Command, request: u64, out: &mut Out) {
-        let result = ReadResult::of(&key, &self.store, &self.applied);
+        let result = ReadResult::of(&key, &self.store);
         let value = result.value.clone();
         let last_write_index = result.last_write_index;
         out.reply_to_read(request, result);

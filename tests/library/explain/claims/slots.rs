@@ -54,8 +54,8 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
                 run.step(claim.number("moment")).is_some_and(|it| matches!(it.event, Event::Crash(_)));
             crashed && since(&|facts| decided(facts).is_none())
         }
-        "why.no-slot-accepted" => own(run.now(), "accepted") == Datum::Slots(Vec::new()),
-        "why.no-slot-known" => own(run.now(), "decided") == Datum::Slots(Vec::new()),
+        "why.no-slot-accepted" => own(run.now(), "accepted") == Datum::Slots(Default::default()),
+        "why.no-slot-known" => own(run.now(), "decided") == Datum::Slots(Default::default()),
         "why.proposer-leads" => in_phase("lead"),
         "why.proposer-prepares" => in_phase("prepare"),
         _ => return None,

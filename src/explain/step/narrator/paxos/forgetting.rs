@@ -23,7 +23,7 @@ pub(super) fn explain(description: &mut StepDescription, context: &StepContext<'
     }
 
     if let Some(promise) = description.action_mut(&multi::PROMISE)
-        && *promise.value("accepted") == Datum::Slots(Vec::new())
+        && *promise.value("accepted") == Datum::Slots(Default::default())
         && let Some(accepted) = last_acceptance(promise.node(), context)
     {
         explain_empty_promise(promise, accepted.field("value").into(), context);

@@ -295,7 +295,7 @@ fn explain_old_entry(wait: &mut Statement, context: &StepContext<'_>) {
 
 /// Says so if the leader that appends a client's request has already been replaced.
 fn explain_stale_leader(append: &mut Statement, context: &StepContext<'_>) {
-    let facts = context.cluster.facts();
+    let facts = context.cluster.facts_without_messages();
     if let Some(ahead) = facts.superseded_by(&facts.nodes[append.node().index()]) {
         append.set("names", ahead).set_cause("rule.raft.append-request.stale");
     }

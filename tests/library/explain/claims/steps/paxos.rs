@@ -47,7 +47,7 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             claim.each_step(|_, _, after| after.field("accepted_value") == Some(claim.value("value")))
         }
         ("restart", "slots") => claim.each_step(|_, _, after| {
-            after.field("accepted").is_some_and(|slots| slots != Datum::Slots(Vec::new()))
+            after.field("accepted").is_some_and(|slots| slots != Datum::Slots(Default::default()))
         }),
         ("restart", "forgot-decision") => claim.has_happened(|step| {
             step.before_and_after.as_ref().is_some_and(|(before, after)| {
@@ -78,7 +78,7 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             held.any(|value| value == claim.value("value")) && loss_holds(claim, part)
         }
         ("promise", "nothing" | "reports") => claim.each_step(|_, before, _| {
-            (before.field("accepted") == Some(Datum::Slots(Vec::new()))) == (part == "nothing")
+            (before.field("accepted") == Some(Datum::Slots(Default::default()))) == (part == "nothing")
         }),
         ("tell", "outdated" | "outdated-short" | "known") => claim.each("from", |asker| {
             claim.steps().iter().any(|step| {
