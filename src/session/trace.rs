@@ -7,7 +7,8 @@
 
 use crate::catalog;
 use crate::model::{
-    AdminCommand, AnyEnvelope, Datum, Event, Link, LinkSelection, NodeFacts, NodeId, NodeSet, TimeRange,
+    AdminCommand, AnyEnvelope, Clients, Datum, Event, Link, LinkSelection, NodeFacts, NodeId, NodeSet,
+    TimeRange,
 };
 use crate::sim::history::{History, Moment, MomentId};
 use crate::sim::script::resolve::command_of;
@@ -15,6 +16,7 @@ use crate::sim::{Simulation, Step};
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::Arc;
 
 /// The trace of the path from the start to `last_moment`.
 pub fn trace(history: &History, last_moment: MomentId) -> String {
@@ -26,7 +28,7 @@ pub(crate) struct Trace<'a> {
     pub history: &'a History,
     /// The last moment.
     pub last_moment: MomentId,
-    /// Whether a state lists only the new entries of its log, so that long logs are not repeated in every step.
+    /// Whether a state lists only the changes of its log and its other long collections, instead of repeating them.
     pub is_compact: bool,
 }
 
@@ -38,13 +40,14 @@ impl fmt::Display for Trace<'_> {
             history.path(last_moment).into_iter().filter_map(|id| Some((id, history.moment(id)?))).collect();
         writeln!(out, "{}", header(&*sim, &path))?;
 
-        let mut writer = Writer { is_compact, ..Writer::default() };
+        let mut writer = Writer { is_compact, clients: sim.clients().clone(), ..Writer::default() };
         for (id, moment) in path {
             let step =
                 sim.apply(&moment.event, moment.time).expect("a moment of the history can be replayed");
             writer.write_event(&step, id, &moment.command.to_string(), &*sim);
             out.write_str(&writer.text)?;
             writer.text.clear();
+            writer.clients = sim.clients().clone();
         }
         Ok(())
     }
@@ -64,7 +67,7 @@ pub(crate) fn single_step_trace(before: &dyn Simulation, step: &Step) -> [Value;
     let replayed = after.apply(&step.event, step.time);
     debug_assert!(replayed.is_ok(), "a step that has happened can be replayed");
 
-    let mut writer = Writer::default();
+    let mut writer = Writer { clients: before.clients().clone(), ..Writer::default() };
     writer.write_event(step, 1, &script_line, &*after);
     [header, serde_json::from_str(&writer.text).unwrap_or_default()]
 }
@@ -76,8 +79,10 @@ struct Writer {
     steps_written: u64,
     /// Whether the last step about links was a partition.
     is_partitioned: bool,
-    /// Whether states leave out the unchanged start of their log.
+    /// See [`Trace::is_compact`].
     is_compact: bool,
+    /// The client history before the next event.
+    clients: Arc<Clients>,
 }
 
 impl Writer {
@@ -91,7 +96,8 @@ impl Writer {
         let changes_links = matches!(step.event, Event::Cut(..) | Event::Partition(_) | Event::Heal(_));
         if !changes_links {
             let (kind, details) = describe_event(&step.event, script_line, after);
-            return self.write_step(kind, step, moment, script_line, with_answers(details, step, after));
+            let details = self.with_answers(details, step, after);
+            return self.write_step(kind, step, moment, script_line, details);
         }
 
         // A note does not end a partition, so that takes a step of its own.
@@ -100,7 +106,21 @@ impl Writer {
             self.write_step("heal", step, moment, script_line, json!({}));
         }
         self.is_partitioned = kind == "partition";
-        self.write_step(kind, step, moment, script_line, with_answers(details, step, after));
+        self.write_step(kind, step, moment, script_line, details);
+    }
+
+    /// Adds the field `answers` to the details of a step that answers reads. It has their numbers, counted from 1.
+    fn with_answers(&self, mut details: Value, step: &Step, after: &dyn Simulation) -> Value {
+        let follows_read_rule = step.reasons.iter().any(|reason| reason.rule.row == "read");
+        if !follows_read_rule {
+            return details;
+        }
+
+        let answered = after.clients().reads_answered_in(step.number, &self.clients);
+        if !answered.is_empty() {
+            details["answers"] = answered.iter().rev().map(|index| index + 1).collect();
+        }
+        details
     }
 
     /// Writes a step. `details` is an object with the fields that only steps of this kind have.
@@ -196,32 +216,6 @@ fn range_json(span: &Option<TimeRange>) -> Value {
         Some(TimeRange(low, high)) => json!([low, high]),
         None => Value::Null,
     }
-}
-
-/// Adds the field `answers` to the details of a step that answers reads.
-fn with_answers(mut details: Value, step: &Step, after: &dyn Simulation) -> Value {
-    let answers = answered_reads(step, after);
-    if !answers.is_empty() {
-        details["answers"] = json!(answers);
-    }
-    details
-}
-
-/// The numbers of the reads that a step answers, counted from 1.
-fn answered_reads(step: &Step, after: &dyn Simulation) -> Vec<u64> {
-    let mut numbers = Vec::new();
-    let follows_read_rule = step.reasons.iter().any(|reason| reason.rule.row == "read");
-    if !follows_read_rule {
-        return numbers;
-    }
-
-    for (index, request) in after.clients().newest_first() {
-        let is_read = request.read_mode.is_some();
-        if is_read && request.reply().is_some_and(|reply| reply.received_at.step == step.number) {
-            numbers.push(index + 1);
-        }
-    }
-    numbers
 }
 
 /// The kind of step for the cut links, with its fields: `heal` if there are none, `partition` if they exactly separate
@@ -322,22 +316,35 @@ fn state_json(node: &NodeFacts) -> Value {
     with_fields(json!({"up": node.up}), node.traced_fields())
 }
 
-/// A state whose log begins at the first entry that has changed, with the index of that entry in `log_from`.
+/// A state that repeats no long collection. Its log begins at the first entry that has changed, with the index of that
+/// entry in `log_from`. Of the other collections, `changes` has the changed items.
 fn compact_state_json(before: &NodeFacts, after: &NodeFacts) -> Value {
     let mut fields = Vec::new();
-    for (name, value) in after.traced_fields() {
+    let mut changes = Vec::new();
+    for field in after.stored_fields() {
+        if let Some(items) = (field.changes)(&*before.state, &*after.state) {
+            if items.pair_count() != Some(0) {
+                changes.push((field.name, items));
+            }
+            continue;
+        }
+        let Some(value) = after.traced_value(field) else { continue };
+
         // After a new snapshot, the entries begin at another index, and all of them are written.
-        if name == "log"
-            && let Datum::Entries(new) = &value
-            && let Some(Datum::Entries(old)) = before.field(name)
+        if let Datum::Entries(new) = &value
+            && let Datum::Entries(old) = before.read(field.whole())
             && old.prev_index() == new.prev_index()
         {
             let changed = new.starting_after(old.log().common_prefix_len(new.log()));
             fields.push(("log_from", Datum::Number(changed.prev_index() + 1)));
-            fields.push((name, Datum::Entries(changed)));
+            fields.push((field.name, Datum::Entries(changed)));
         } else {
-            fields.push((name, value));
+            fields.push((field.name, value));
         }
+    }
+
+    if !changes.is_empty() {
+        fields.push(("changes", Datum::Record(changes)));
     }
     with_fields(json!({"up": after.up}), fields)
 }
