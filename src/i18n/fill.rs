@@ -130,6 +130,12 @@ impl MessageCatalog {
             return Some(self.fill(key, sentence.arguments));
         }
 
+        if matches!(format, Format::Value)
+            && let Some(abridged) = self.abridged(sentence.key, name, value)
+        {
+            return Some(abridged);
+        }
+
         // In a sentence about a run, the value may have a phrase of its own.
         if sentence.describes_run
             && matches!(format, Format::Value | Format::And)

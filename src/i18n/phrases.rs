@@ -23,6 +23,9 @@ const SOLE_ROLES: [&str; 3] = ["leader", "primary", "coordinator"];
 /// The sections whose sentences quote a node's state as evidence.
 const EVIDENCE_SECTIONS: [&str; 5] = ["rule.", "bug.", "guarantee.", "outlook.", "why-not."];
 
+/// How many items of a long collection are named.
+const NAMED_ITEMS: usize = 3;
+
 /// The place in a sentence where a value appears.
 struct Placeholder<'a> {
     /// The catalog key of the sentence.
@@ -98,6 +101,37 @@ impl MessageCatalog {
             Datum::Record(parts) if placeholder.is_queried_state => Some(self.record_phrase(parts)),
             _ => self.collection_phrase(&placeholder, value),
         }
+    }
+
+    /// Names a few items of a long collection that a message carries or that serves as evidence, and counts the rest.
+    /// Of slots, these are the last ones, because they are the most likely to be undecided.
+    pub(super) fn abridged(&self, key: &str, name: &str, value: &Datum) -> Option<String> {
+        if !labels::is_long(value) {
+            return None;
+        }
+        let is_evidence = Placeholder::new(key, name).is_evidence;
+        if !is_evidence && !key.starts_with("message.") {
+            return None;
+        }
+
+        let (key, named) = match value {
+            Datum::Store(store) => {
+                let pairs = store.iter().take(NAMED_ITEMS).map(|(key, value)| format!("{key}={value}"));
+                ("phrase.more-keys", join(pairs, &self.comma()))
+            }
+            Datum::Slots(slots) if is_evidence => {
+                let last = slots.tail(NAMED_ITEMS);
+                let phrases = last.iter().map(|(slot, value)| self.slot_phrase(*slot, value));
+                ("phrase.earlier-slots", join(phrases, &self.comma()))
+            }
+            Datum::Slots(slots) => {
+                let last = Datum::Slots(slots.tail(NAMED_ITEMS).into_iter().collect());
+                ("phrase.earlier-slots", last.to_string().replace(", ", &self.comma()))
+            }
+            _ => return None,
+        };
+        let others = value.pair_count()? - NAMED_ITEMS;
+        Some(self.fill(key, &[("text", named.into()), ("count", others.into())]))
     }
 
     /// A record in a node's state, which holds either a ballot or a position such as "index 3 from term 2".

@@ -31,6 +31,8 @@ const LEARNER: &str = ":learner";
 
 /// The maximum number of entries that a label lists in full.
 const MAX_LISTED_ENTRIES: u64 = 3;
+/// The maximum number of keys or slots that a label or a sentence lists in full.
+const MAX_LISTED_PAIRS: usize = 8;
 
 /// Returns the short label of a message. `brief` formats each of its fields.
 ///
@@ -55,9 +57,17 @@ pub fn message_label(
                 key.push_str("-later");
             }
         }
-        values.push((name, field_label(name, &value, brief).into()));
+
+        // The catalog abridges a long collection, because that takes words.
+        let label = if is_long(&value) { value } else { field_label(name, &value, brief).into() };
+        values.push((name, label));
     }
     UiText::new(key, values)
+}
+
+/// Whether a store or a list of slots has so many items that labels and sentences name a few, and count the rest.
+pub(crate) fn is_long(value: &Datum) -> bool {
+    value.pair_count().is_some_and(|count| count > MAX_LISTED_PAIRS)
 }
 
 /// Formats one field of a message.
