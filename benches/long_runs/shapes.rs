@@ -9,7 +9,7 @@ pub struct Shape {
     end: &'static str,
     /// The number of repetitions in the long run.
     pub size: usize,
-    /// The same for a trace. It is lower if messages carry the whole state, because a trace has every message in full.
+    /// The same for a trace. It is lower if the messages grow, because a trace has every message in full.
     pub traced_size: usize,
 }
 
@@ -55,7 +55,7 @@ pub const SHAPES: &[Shape] = &[
     ),
     Shape::new("branches", RAFT, "branch b{number}; write n1 x={number}; back"),
     // The limit of `settle` sets the size of a burst.
-    Shape::burst("write-burst", RAFT, "write n1 x={number}").up_to(2_000),
+    Shape { size: 2_000, traced_size: 1_000, ..Shape::burst("write-burst", RAFT, "write n1 x={number}") },
     Shape::burst("write-burst-multi-paxos", MULTI_PAXOS, "write n1 x={number}").up_to(1_000),
     Shape::burst("read-burst", "cluster raft; timeout n1; settle; write n1 x=1; settle", "read n1 x")
         .up_to(2_000),
