@@ -174,9 +174,17 @@ pub fn unlock(file: &File) {
 
 /// Whether a file exists and no process holds its lock.
 pub fn is_unlocked(path: &Path) -> bool {
-    let Ok(file) = File::open(path) else { return false };
+    File::open(path).is_ok_and(|file| can_lock(&file))
+}
+
+/// Whether a file exists and a process holds its lock.
+pub fn is_locked(path: &Path) -> bool {
+    File::open(path).is_ok_and(|file| !can_lock(&file))
+}
+
+fn can_lock(file: &File) -> bool {
     let was_free = is_free(file.try_lock_shared());
-    unlock(&file);
+    unlock(file);
     was_free
 }
 

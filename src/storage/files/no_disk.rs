@@ -216,6 +216,11 @@ pub fn is_unlocked(path: &Path) -> bool {
     is_taken(path)
 }
 
+/// No other process can hold a lock.
+pub fn is_locked(_: &Path) -> bool {
+    false
+}
+
 /// Returns a handle that belongs to no file. No lock is needed.
 pub fn lock(path: &Path) -> io::Result<File> {
     Ok(File { path: path.into(), created: 0 })

@@ -1,7 +1,7 @@
 //! Reads the journals in the folder without replaying them, and finds the copies among them.
 //!
 //! A run that is resumed and continued gets a new journal, which begins with the text of the old one. The old one is then
-//! a *continued copy*, unless the newer journal goes on to begin another run, and so opens somewhere else.
+//! a *continued copy*, unless the newer journal replaces its run without marking that place, as older releases did.
 
 use super::{has_command, newest_first, read_commands};
 use crate::catalog;
@@ -22,7 +22,7 @@ pub(super) struct StoredJournal {
 /// Whether a journal is a continued copy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Standing {
-    /// A newer journal has all its commands, and continues its run.
+    /// A newer journal has all its commands, and lists its run.
     Continued,
     /// No other journal opens at its run.
     Unique,
@@ -31,28 +31,19 @@ pub enum Standing {
 /// The journals that no window holds, in the order in which they can best be spared: continued copies before the others,
 /// and of each kind the oldest first. This reads all of them.
 pub fn least_needed_first(folder: &Path) -> Vec<(PathBuf, Standing)> {
-    let mut journals: Vec<_> =
-        read_each(newest_first(folder), None).map(|(journal, standing)| (journal.path, standing)).collect();
+    let newest_first: Vec<_> = newest_first(folder).filter_map(|path| read(path, None)).collect();
+    let mut journals = Vec::new();
+    for (index, journal) in newest_first.iter().enumerate() {
+        journals.push((journal.path.clone(), journal.standing(&newest_first[..index])));
+    }
+
     journals.reverse();
     journals.sort_by_key(|(_, standing)| *standing);
     journals
 }
 
-/// Reads journals one by one, except those that another window holds. `paths` begins with the newest. `open` is the
-/// journal that this window holds, if any.
-pub(super) fn read_each(
-    paths: impl Iterator<Item = PathBuf>,
-    open: Option<&StoredJournal>,
-) -> impl Iterator<Item = (StoredJournal, Standing)> {
-    let mut newer_journals = Vec::new();
-    paths.filter_map(move |path| read(path, open)).map(move |journal| {
-        let standing = journal.standing(&newer_journals);
-        newer_journals.push(journal.clone());
-        (journal, standing)
-    })
-}
-
-fn read(path: PathBuf, open: Option<&StoredJournal>) -> Option<StoredJournal> {
+/// Reads a journal, unless another window holds it. `open` is the journal that this window holds, if any.
+pub(super) fn read(path: PathBuf, open: Option<&StoredJournal>) -> Option<StoredJournal> {
     if has_command(&path) && files::is_unlocked(&path) {
         let commands = read_commands(&path).ok()?;
         return Some(StoredJournal { path, commands });
@@ -63,7 +54,14 @@ fn read(path: PathBuf, open: Option<&StoredJournal>) -> Option<StoredJournal> {
 }
 
 impl StoredJournal {
-    fn standing(&self, newer_journals: &[StoredJournal]) -> Standing {
+    /// Its beginnings that open at a run which the user has left, the longest first.
+    #[cfg(feature = "screen")]
+    pub fn left_runs(&self) -> impl Iterator<Item = StoredJournal> {
+        let ends = self.commands.rmatch_indices("\n\n").map(|(end, _)| end);
+        ends.map(|end| StoredJournal { path: self.path.clone(), commands: self.commands[..end].into() })
+    }
+
+    pub fn standing(&self, newer_journals: &[StoredJournal]) -> Standing {
         // Only a replay would tell which of the journal's runs is the current one.
         let grammars: Vec<Grammar> =
             self.protocols().into_iter().map(|profile| Grammar { profile, nodes: MAX_NODES }).collect();
@@ -74,10 +72,11 @@ impl StoredJournal {
         if is_continued { Standing::Continued } else { Standing::Unique }
     }
 
-    /// The rest of this journal, if it begins with the whole of another one.
+    /// If this journal begins with the whole of another one, its further commands until that run is left.
     fn commands_after(&self, other: &StoredJournal) -> Option<&str> {
         let rest = self.commands.strip_prefix(&other.commands)?;
-        (rest.is_empty() || rest.starts_with('\n')).then_some(rest)
+        let until_left = rest.split_once("\n\n").map_or(rest, |(before, _)| before);
+        (rest.is_empty() || rest.starts_with('\n')).then_some(until_left)
     }
 
     /// The different protocols that its `cluster` commands name.

@@ -105,6 +105,7 @@ fn parse_copy(bytes: &[u8], file: &str) -> Result<Progress, Diagnostic> {
         let error = match error.error_kind {
             Some(ErrorKind::ProgressDamaged) if looks_like_progress => error.reworded("kept.damaged-copy"),
             Some(ErrorKind::ProgressDamaged) => UiText::plain("kept.no-progress"),
+            Some(ErrorKind::ProgressTooNew) => error.reworded("kept.newer-copy"),
             _ => error,
         };
         Diagnostic::new(error.with("file", String::from(file)))

@@ -60,12 +60,12 @@ fn look_at_row(app: &mut App, index: usize) -> String {
     assert!(lab(app).notice.is_none(), "row {index}: {:?}", lab(app).notice);
     let script = lab(app).session.script();
     let header = screen(app, WIDE).lines().next().unwrap().to_string();
-    let step = format!("step {}, ", lab(app).facts.step);
+    let step = format!("step {}", lab(app).facts.step);
     leave(app);
 
     // The row says what the header does.
     let row = screen_reader_lines(app);
-    assert!(row[1].contains(&step) && header.contains(&row[2]), "{row:?}\n{header}");
+    assert!(row[1].split(", ").any(|part| part == step) && header.contains(&row[2]), "{row:?}\n{header}");
     script
 }
 
@@ -119,9 +119,14 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<St
     let choices = if random.below(3) == 0 { &KEYS[..] } else { &KEYS[..6] };
     mark(app, 2 * sitting);
     let (keys, starts) = (random.one_of(choices), lab(app).session.run_generation());
+    let (earlier_run, earlier_script) = (lab(app).session.run_name(), lab(app).session.script());
     press_without_frames(app, keys);
     let has_begun_run = lab(app).session.run_generation() > starts && !keys.contains("switch");
-    to_list.extend(resumed.filter(|_| has_begun_run));
+    if lab(app).session.run_name() != earlier_run {
+        to_list.push(earlier_script);
+    } else {
+        to_list.extend(resumed.filter(|_| has_begun_run));
+    }
 
     mark(app, 2 * sitting + 1);
     press_without_frames(app, random.one_of(&["", "←", "u"]));
