@@ -2,7 +2,7 @@
 // The dialog that offers a link, or says what is wrong with one. `web/src/link.rs` supplies its texts.
 
 /**
- * @typedef {{ address: string, copy: string, copied: string, if_local: string }} Link
+ * @typedef {{ address: string, copy: string, copied: string, not_copied: string, if_local: string }} Link
  * @typedef {{ title: string, text: string, close: string, link?: Link }} Dialog
  */
 
@@ -17,10 +17,15 @@ function showDialog({ title, text, close, link }) {
 
   if (link) {
     const url = document.createElement("input"), copyButton = element("button", "main", link.copy);
+    const refusal = element("p", "warning", link.not_copied);
     Object.assign(url, { readOnly: true, ariaLabel: title, value: location.href.split("#")[0] + hashOf(link.address) });
     url.onfocus = () => url.select();
     copyButton.autofocus = true;
-    copyButton.onclick = async () => (copyButton.textContent = await copyField(url) ? link.copied : link.copy);
+    copyButton.onclick = async () => {
+      url.select();
+      if (await copyText(url.value)) copyButton.textContent = link.copied;
+      else url.after(refusal);
+    };
     if (location.protocol === "file:") buttons.before(element("p", "warning", link.if_local));
     buttons.before(url);
     buttons.append(copyButton);
@@ -28,14 +33,18 @@ function showDialog({ title, text, close, link }) {
   if (!dialog.open) dialog.showModal();
 }
 
-/** Returns whether the text was copied. Otherwise it stays selected. @param {HTMLInputElement} input */
-async function copyField(input) {
+/** Returns whether the text was copied. @param {string} text */
+async function copyText(text) {
   try {
-    await navigator.clipboard.writeText(input.value);
+    await navigator.clipboard.writeText(text);
     return true;
   } catch {
     // A page that is served without HTTPS has no `navigator.clipboard`.
-    input.select();
-    return document.execCommand("copy");
+    /** @param {ClipboardEvent} event */
+    const supply = (event) => (event.clipboardData?.setData("text/plain", text), event.preventDefault());
+    document.addEventListener("copy", supply);
+    const isCopied = document.execCommand("copy");
+    document.removeEventListener("copy", supply);
+    return isCopied;
   }
 }

@@ -17,11 +17,17 @@ const seenFiles = new Map();
 const unsaved = new Map();
 /** The highest time of any run, which keeps the order if the clock is set back. */
 let latestTime = 0;
-/** Whether the last use of the storage has failed. */
-let hasFailed = false;
+/** The ids of the banner's texts that were true after the last use of the storage. @type {Set<string>} */
+let storageProblems = new Set();
 
 /** @param {string} name */
 const isRun = (name) => name.endsWith(".synod");
+
+/** @param {string} name */
+const isProgress = (name) => name.startsWith(`${STORAGE_PREFIX}progress`);
+
+/** The names of the files that the storage has refused. */
+const refusedNames = () => [...unsaved].filter(([, text]) => text !== null).map(([name]) => name);
 
 /** Runs of versions that stored no times count as the oldest. @param {string} name */
 const timeOf = (name) => Number(localStorage.getItem(TIME_PREFIX + name)) || 0;
@@ -44,7 +50,7 @@ function readFile(name) {
 
 /** Passes all files to the program, before it starts. */
 function loadFiles() {
-  withStorage(() => (namesByAge().forEach((name) => put(name, readFile(name))), true));
+  withStorage(() => namesByAge().forEach((name) => put(name, readFile(name))));
 }
 
 /** Takes the changes that the program has made, and downloads the files that are not for the storage. */
@@ -72,18 +78,22 @@ function receive(names) {
   }
 }
 
-/** Takes in what other tabs have changed of these files, and stores the program's changes. @param {() => string[]} names */
-function synchronize(names = () => []) {
+/**
+ * Takes in what other tabs have changed of these files, and stores the program's changes.
+ * @param {() => string[]} names @param {boolean} mayDeleteRuns Whether the user lets a run take the room of others.
+ */
+function synchronize(names = () => [], mayDeleteRuns = false) {
   collectChanges();
   withStorage(() => {
     receive([...names(), ...unsaved.keys()]);
-    for (const [name, text] of unsaved) if (text !== null && (storeFile(name, text) || storeInPlaceOfRuns(name, text))) unsaved.delete(name);
+    for (const [name, text] of unsaved) {
+      if (text !== null && (storeFile(name, text) || storeInPlaceOfRuns(name, text, mayDeleteRuns))) unsaved.delete(name);
+    }
 
     // A file that was renamed keeps its old name until it is stored under the new one.
-    if ([...unsaved.values()].some((text) => text !== null)) return false;
+    if (refusedNames().length) return;
     unsaved.forEach((_, name) => (removeFile(name), seenFiles.delete(name)));
     unsaved.clear();
-    return true;
   });
 }
 
@@ -118,51 +128,83 @@ function removeFile(name) {
 /** The characters that a key and its text take. @param {string} key @param {string | null} [text] */
 const sizeOf = (key, text = localStorage.getItem(key)) => (text === null ? 0 : key.length + text.length);
 
-/**
- * Deletes as few runs as it takes to store progress or a run, and none if it would still not fit. Returns whether it is stored.
- * @param {string} name @param {string} text
- */
-function storeInPlaceOfRuns(name, text) {
-  if (!isRun(name) && !name.startsWith(`${STORAGE_PREFIX}progress`)) return false;
-  timed("runs", program.least_needed_runs);
-  const runs = /** @type {{ name: string, is_copy: boolean }[]} */ (JSON.parse(returned())).filter((run) => !unsaved.has(run.name));
+/** @typedef {{ name: string, is_copy: boolean }} StoredRun */
 
+/** The stored runs, in the order in which they make room for this file. @param {string} name @returns {StoredRun[]} */
+function leastNeededRuns(name) {
+  timed("runs", program.least_needed_runs);
+  const runs = /** @type {StoredRun[]} */ (JSON.parse(returned())).filter((run) => !unsaved.has(run.name));
+
+  // What seems a copy may be all that is stored of a run that goes on in another refused file.
+  const areCopiesCertain = refusedNames().every((other) => other === name || !isRun(other));
+  return runs.map((run) => ({ ...run, is_copy: run.is_copy && areCopiesCertain }));
+}
+
+/** Whether a file would fit if these runs were deleted. @param {string} name @param {string} text @param {StoredRun[]} runs */
+function fitsInPlaceOf(name, text, runs) {
   const timeSize = isRun(name) ? sizeOf(TIME_PREFIX + name, String(latestTime)) : 0;
   const needed = sizeOf(name, text) + timeSize - sizeOf(name) - sizeOf(TIME_PREFIX + name);
   const missing = runs.reduce((rest, run) => rest - sizeOf(run.name) - sizeOf(TIME_PREFIX + run.name), needed);
-  if (!runs.length || (missing > 0 && !trySet(PROBE, " ".repeat(missing)))) return false;
+  const fits = runs.length > 0 && (missing <= 0 || trySet(PROBE, " ".repeat(missing)));
   localStorage.removeItem(PROBE);
+  return fits;
+}
 
-  return runs.some((run) => {
+/**
+ * Deletes as few runs as it takes to store progress or a run, and none if it would still not fit. Unless the user has agreed, a
+ * run takes only the room of copies. Returns whether the file is stored.
+ * @param {string} name @param {string} text @param {boolean} mayDeleteRuns
+ */
+function storeInPlaceOfRuns(name, text, mayDeleteRuns) {
+  if (!isRun(name) && !isProgress(name)) return false;
+  const runs = leastNeededRuns(name).filter((run) => run.is_copy || mayDeleteRuns || isProgress(name));
+
+  return fitsInPlaceOf(name, text, runs) && runs.some((run) => {
     removeFile(run.name);
     const isWritten = storeFile(name, text);
     receive([run.name]);
-    showWarning(run.is_copy ? "deleted-copies" : "deleted-runs", true);
+    if (!mayDeleteRuns) showWarning(run.is_copy ? "deleted-copies" : "deleted-runs", true);
     return isWritten;
   });
 }
 
-/** Warns while the storage is blocked or full, and goes on without it. @param {() => boolean} use Returns whether it has succeeded. */
-function withStorage(use) {
-  const hadFailed = hasFailed;
-  try {
-    // Where the storage is blocked, even its name fails.
-    hasFailed = !localStorage || !use();
-  } catch {
-    hasFailed = true;
-  }
-  if (hasFailed !== hadFailed) showWarning("not-stored", hasFailed);
+/** The ids of the banner's texts about a file that the storage has refused. @param {string} name */
+function problemsOf(name) {
+  if (isProgress(name)) return ["unsaved-progress"];
+  if (!isRun(name)) return [name.endsWith("settings.toml") ? "unsaved-settings" : "unsaved-lesson"];
+  return fitsInPlaceOf(name, unsaved.get(name) ?? "", leastNeededRuns(name)) ? ["unsaved-run", "offer-room"] : ["unsaved-run"];
 }
 
-/** Shows or hides one text of the banner. A click hides all. @param {string} id @param {boolean} isShown */
+/** Says what the storage cannot take, and goes on without it. @param {() => void} use */
+function withStorage(use) {
+  const earlier = storageProblems;
+  try {
+    // Where the storage is blocked, even its name fails.
+    if (!localStorage) throw new Error("no storage");
+    use();
+    storageProblems = new Set(refusedNames().flatMap(problemsOf));
+  } catch {
+    storageProblems = new Set(["unsaved-progress"]);
+  }
+
+  // A text that the user has closed returns only if its problem has ended in between.
+  for (const id of [...earlier, ...storageProblems]) {
+    if (earlier.has(id) !== storageProblems.has(id)) showWarning(id, storageProblems.has(id));
+  }
+}
+
+/** Shows or hides one text of the banner. @param {string} id @param {boolean} isShown */
 function showWarning(id, isShown) {
-  const banner = byId("unsaved"), texts = [...banner.querySelectorAll("section")];
+  const banner = byId("banner");
   byId(id).hidden = !isShown;
-  banner.hidden = texts.every((text) => text.hidden);
-  banner.onclick = () => texts.forEach((text) => showWarning(text.id, false));
+  banner.hidden = !banner.querySelector("section:not([hidden])");
 }
 
 function listenToStorage() {
+  // The banner comes and goes under the pointer.
+  byId("make-room").onclick = (event) => isStrayPress(event, "make-room") || act("storage", () => synchronize(namesByAge, true));
+  byId("close-banner").onclick = () => byId("banner").querySelectorAll("section").forEach(({ id }) => showWarning(id, false));
+
   addEventListener("storage", ({ key }) => {
     // Any change may have made room.
     if (key === null) act("storage", () => synchronize(namesByAge));

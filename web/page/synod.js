@@ -13,7 +13,7 @@
  * @property {() => void} changes
  * @property {() => void} least_needed_runs
  * @property {(isStored: boolean) => void} reload_note
- * @property {() => void} restore
+ * @property {() => number} restore
  * @property {(columns: number, rows: number, chinese: boolean, dark: boolean, still: boolean, today: number) => void} start
  * @property {(columns: number, rows: number) => void} resize
  * @property {(isTouch: boolean) => void} use_touch
@@ -173,24 +173,42 @@ function pass() {
 /** Saves the files and the address, without interrupting a screen reader. */
 function save() {
   saveTimer = 0;
-  if (!hasStopped) pollRequests(false);
+  if (hasStopped) return;
+  pollRequests(false);
+  // A run plays on in a hidden tab, which the browser may discard at any time.
+  if (document.hidden) writeReloadNote([location.hash]);
 }
 
 /** Saves everything now, because a hidden page may never run again. */
 function leave() {
   if (hasStopped) return;
-  save();
+  const earlierHash = location.hash;
+  pollRequests(false);
   if (pendingAddress) writeAddress();
-  program.reload_note(!hasFailed);
-  withTabStorage(() => sessionStorage.setItem(RELOAD_NOTE, returned()));
+  // A browser that is leaving the page may ignore that change of the URL.
+  writeReloadNote([earlierHash, location.hash]);
 }
 
-/** Returns to the work that this tab had open, unless a link has led here. */
+/** @param {string[]} hashes The ends of the URL that the tab's history may have for this screen. */
+function writeReloadNote(hashes) {
+  program.reload_note(!storageProblems.has("unsaved-progress"));
+  const noted = JSON.stringify({ hashes, note: returned() });
+  dropReloadNote();
+  withTabStorage(() => sessionStorage.setItem(RELOAD_NOTE, noted));
+}
+
+/** Returns to the screen that this tab had, unless a link or another entry of its history has led here. Returns whether it has. */
 function restoreAfterReload() {
   const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
-  const note = navigation?.type !== "navigate" && withTabStorage(() => sessionStorage.getItem(RELOAD_NOTE));
+  /** @type {{ hashes?: string[], note?: string } | null} */
+  const noted = withTabStorage(() => JSON.parse(sessionStorage.getItem(RELOAD_NOTE) ?? "null"));
   dropReloadNote();
-  if (note) act("restore", () => (give(note), program.restore()));
+
+  const isSameEntry = navigation?.type === "reload" || (navigation?.type === "back_forward" && noted?.hashes?.includes(location.hash));
+  const note = isSameEntry && noted?.note;
+  let isRestored = false;
+  if (note) act("restore", () => (give(note), isRestored = Boolean(program.restore())));
+  return isRestored;
 }
 
 const dropReloadNote = () => withTabStorage(() => sessionStorage.removeItem(RELOAD_NOTE));
@@ -233,7 +251,7 @@ function pollRequests(withHeard = true) {
 
 /** @param {News} news */
 function handleRequests(news) {
-  if (news.copy !== undefined) navigator.clipboard?.writeText(news.copy);
+  if (news.copy !== undefined) copyText(news.copy).then((isCopied) => showWarning("not-copied", !isCopied));
   if (news.choose) chooser.click();
   if (news.dialog) showDialog(news.dialog);
   if (news.heard) tell(news.heard);
@@ -267,10 +285,14 @@ function tell(lines) {
 async function openFiles(files) {
   /** @type {string[]} */
   const names = [];
-  for (const file of files) {
+  // The browser may empty the list of a drop while the first file is being read.
+  for (const file of Array.from(files)) {
     // Files from different folders may have the same name.
     const name = names.includes(file.name) ? file.name.replace(/(\.[^.]*)?$/, ` (${names.length + 1})$1`) : file.name;
-    give(`${name}\0`, new Uint8Array(await file.arrayBuffer()));
+    // A folder cannot be read. The program then says so.
+    const contents = await file.arrayBuffer().catch(() => null);
+    if (contents) give(`${name}\0`, new Uint8Array(contents));
+    else give(name);
     program.put();
     names.push(name);
   }
@@ -321,8 +343,7 @@ async function begin() {
   listenToStorage();
   addEventListener("pagehide", leave);
   document.addEventListener("visibilitychange", () => (document.hidden ? leave() : dropReloadNote()));
-  follow();
-  restoreAfterReload();
+  if (!restoreAfterReload()) follow();
 }
 
 begin().catch((error) => stopProgram("failed", panic || String(error)));

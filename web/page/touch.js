@@ -7,15 +7,17 @@
  * @typedef {{ name: string, look: string, mark: string, blocks: Block[], aside: string, note: string, indent: number,
  *   selected: boolean, reads_on: boolean, enabled: boolean }} Item
  * @typedef {{ screen: string, page: string, title: string, position: string, leave: Item | null, more: Item | null,
- *   picture: string, input: string | null, needs_typing: boolean, body: Item[][], notice: Item | null, controls: Item[][],
- *   more_below: string, node_colors: [string, string][] }} Panel
+ *   picture: string, input: string | null, is_input_suggested: boolean, needs_typing: boolean, body: Item[][],
+ *   notice: Item | null, controls: Item[][], more_below: string, node_colors: [string, string][] }} Panel
  * @typedef {{ left: Item[], middle: Item[], right: Item[], is_before_focus: boolean }} Toolbar
  */
 
 /** @param {string} id */
 const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const app = byId("app"), textArea = byId("text"), touchInput = /** @type {HTMLInputElement} */ (byId("input"));
-const cue = byId("cue");
+const cue = byId("cue"), cueLabel = byId("cue-label");
+/** The least height of a text that can spare the cue's strip, in pixels. A lower one only fades. */
+const MIN_HEIGHT_FOR_CUE = 150;
 /** The looks of the texts that answer what the user has just done. */
 const NOTICES = ["hint", "conclusion", "warning", "right", "wrong"];
 
@@ -119,6 +121,9 @@ function showPanel(next) {
   touchInput.setAttribute("aria-label", next.title);
   if (touchInput.value !== (next.input ?? "")) touchInput.value = next.input ?? "";
   if (next.needs_typing && !before?.needs_typing) touchInput.focus();
+  if (JSON.stringify(next.notice) !== JSON.stringify(before?.notice)) byId("controls").firstElementChild?.scrollTo(0, 0);
+  // The strip decides how far there is to scroll.
+  markOverflow();
   scrollToNews(before, next);
   markOverflow();
 }
@@ -154,15 +159,22 @@ function scrollToNews(before, next) {
 /** The element in which the body scrolls. */
 const scroller = () => panel?.screen === "home" ? byId("main") : textArea;
 
-/** Fades the bottom of the text while there is more below. A fade can fall between two buttons, so those also get a cue. */
+/**
+ * Fades the bottom of the text while there is more below. A fade can fall between two buttons, so those also get a cue. Its strip
+ * stays at the end of the text, where one tap too many would otherwise press a button.
+ */
 function markOverflow() {
+  const area = scroller(), { left, width, top, bottom, height } = area.getBoundingClientRect();
+  const lastButton = [...byId("body").querySelectorAll("button")].pop();
+  const buttonsEnd = lastButton?.getBoundingClientRect().bottom ?? -Infinity;
+  const hasStrip = panel !== null && height >= MIN_HEIGHT_FOR_CUE && buttonsEnd + area.scrollTop > bottom + 1;
+  for (const other of [textArea, byId("main")]) other.classList.toggle("has-strip", hasStrip && other === area);
   textArea.classList.toggle("has-more", textArea.scrollTop + textArea.clientHeight < textArea.scrollHeight - 16);
 
-  const { left, width, bottom } = scroller().getBoundingClientRect();
-  const lastButton = [...byId("body").querySelectorAll("button")].pop();
-  cue.hidden = !panel || !lastButton || lastButton.getBoundingClientRect().bottom <= bottom + 1;
-  cue.textContent = `↓ ${panel?.more_below}`;
-  Object.assign(cue.style, { left: `${left + width / 2}px`, top: `${bottom}px` });
+  cue.hidden = !hasStrip;
+  cueLabel.hidden = buttonsEnd <= top + area.clientHeight + 1;
+  cueLabel.textContent = `↓ ${panel?.more_below}`;
+  Object.assign(cue.style, { left: `${left}px`, width: `${width}px`, top: `${bottom}px` });
 }
 
 function listenToPanel() {
@@ -179,8 +191,9 @@ function listenToPanel() {
   // A clicked button must not take the focus, or `space` would press it again.
   byId("toolbar").addEventListener("mousedown", (event) => event.preventDefault());
   touchInput.addEventListener("input", () => act("typed", () => (give(touchInput.value), program.set_text())));
+  touchInput.addEventListener("focus", () => panel?.is_input_suggested && touchInput.select());
   for (const area of [textArea, byId("main")]) {
     area.addEventListener("scroll", markOverflow, { passive: true });
-    new ResizeObserver(markOverflow).observe(area);
+    new ResizeObserver(markOverflow).observe(area, { box: "border-box" });
   }
 }

@@ -73,6 +73,7 @@ pub fn share(state: &State) -> Value {
         "address": fragment,
         "copy": catalog.get("browser.copy"),
         "copied": catalog.get("browser.copied"),
+        "not_copied": catalog.get("browser.not-copied"),
         "if_local": catalog.get("browser.local-link"),
     });
     dialog

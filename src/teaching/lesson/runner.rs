@@ -29,6 +29,8 @@ use std::sync::{Arc, OnceLock};
 
 mod background_work;
 mod board;
+#[cfg(feature = "screen")]
+mod bookmark;
 mod continuation;
 mod displayed_state;
 mod exam;
@@ -50,12 +52,12 @@ mod reveal;
 mod saved_mission;
 mod screen_reader;
 mod subject;
-#[cfg(feature = "screen")]
-mod turn_position;
 mod verdict;
 
 #[cfg(feature = "screen")]
 pub(crate) use board::RunView;
+#[cfg(feature = "screen")]
+pub(crate) use bookmark::Bookmark;
 #[cfg(feature = "screen")]
 pub(crate) use kept_moves::KeptMoves;
 pub use layout::PageLayout;
@@ -66,8 +68,6 @@ pub use learner_run::LearnerRun;
 #[cfg(feature = "screen")]
 pub(crate) use mission_hints::Suggestion;
 pub use page_text::{Paragraph, ParagraphKind};
-#[cfg(feature = "screen")]
-pub(crate) use turn_position::TurnPosition;
 
 /// A page of a task.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,9 +3,10 @@
 //! Only the home screen has the empty address, so the browser's Back button can return to it from every other screen.
 
 use super::screens::Screen;
-use super::{State, own_lesson, store};
+use super::{State, notify, own_lesson, store};
 use crate::experiments::tradeoffs::question;
 use crate::model::{Diagnostic, UiText};
+use crate::session::CommandError;
 use crate::session::migrate::migrate;
 use crate::teaching::lesson::file::LessonProblem;
 use crate::teaching::lesson::{Lesson, groups, lesson, library};
@@ -25,7 +26,7 @@ const LAB_PREFIX: &str = "lab=";
 const WATCHED: &str = "\n# watched";
 /// The prefix of a practice round about a whole protocol.
 const ROUND_PREFIX: &str = "practice=";
-/// A run that is too long for an address. It reopens only where it was played.
+/// A run that is too long for an address. It opens the last run, whichever that is.
 const LAST_LAB: &str = "lab";
 /// A trace from a file, which an address cannot reopen.
 const TRACE: &str = "trace";
@@ -33,8 +34,8 @@ const TRACE: &str = "trace";
 pub const OWN_LESSON: &str = "file";
 /// Follows a mission while its lab is open.
 const IN_LAB: &str = "/lab";
-/// Follows a question that is asked again without the rest of its lesson.
-const ALONE: &str = "/alone";
+/// Follows a task that is opened without the rest of its lesson.
+pub(super) const ALONE: &str = "/alone";
 /// The search on the home screen.
 const FIND: &str = "find";
 /// The sections of the home screen that fill it, and therefore have an address of their own.
@@ -111,7 +112,8 @@ pub fn announce(state: &mut State, shown: Option<&str>) -> String {
     address
 }
 
-/// The address of a lab holds the script of its run, if that is short enough.
+/// The address of a lab holds the script of the run on the screen, if that is short enough. Others may read it, so it
+/// has none of the lab's other runs.
 fn of_lab(lab: &Lab) -> String {
     if lab.session.setup().recording.is_some() {
         return TRACE.into();
@@ -120,7 +122,7 @@ fn of_lab(lab: &Lab) -> String {
     if lab.session.history().len() >= MAX_EVENTS {
         return LAST_LAB.into();
     }
-    let script = lab.session.script();
+    let script = lab.session.script_of_current_run();
     let captions = lab.phases.captions.as_ref().map_or_default(|captions| captions.to_comments());
 
     // A link without captions is better than none.
@@ -157,11 +159,7 @@ fn runs_to_its_end(script: &str) -> bool {
 /// Opens an address while nothing else is open.
 fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     if let Some(script) = address.strip_prefix(LAB_PREFIX) {
-        open_script(state, script)?;
-        if let Some(lab) = state.screens.lab_mut() {
-            lab.is_stock |= script.ends_with(WATCHED);
-        }
-        return Ok(());
+        return open_linked_run(state, script);
     }
     if let Some(protocol) = address.strip_prefix(ROUND_PREFIX) {
         open_round(state, protocol);
@@ -177,11 +175,38 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
         STATEMENTS => state.home.open_section(STATEMENTS),
         REVIEW => state.home.open_section(REVIEW),
         FIND => home::update::perform(state, &UiCommand::Find),
-        LAST_LAB => lab::update::resume(state),
-        "" | TRACE => {}
+        LAST_LAB => open_last_run(state),
+        TRACE => return Err(Diagnostic::from_key("browser.no-trace")),
+        "" => {}
         _ => return open_lesson(state, address),
     }
     Ok(())
+}
+
+/// Opens the script of a link. If only its last line is wrong, and has no end, the likely cause is the link.
+fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
+    let (whole_lines, last_line) = script.rsplit_once('\n').unwrap_or(("", script));
+    let may_be_cut_off = || !last_line.is_empty() && (whole_lines.is_empty() || runs_to_its_end(whole_lines));
+    let cut_off = Diagnostic::about_word("browser.run-cut-off", last_line);
+
+    if let Err(error) = open_script(state, script) {
+        return Err(if may_be_cut_off() { cut_off } else { error });
+    }
+    let Some(lab) = state.screens.lab_mut() else { return Ok(()) };
+    lab.is_stock |= script.ends_with(WATCHED);
+    if matches!(lab.notice, Some(Notice::Stopped(CommandError::Invalid(_)))) && may_be_cut_off() {
+        lab.refuse(cut_off);
+    }
+    Ok(())
+}
+
+/// Unless this tab has just left that run, it may be another one than the address stood for.
+fn open_last_run(state: &mut State) {
+    let is_own = state.previous_lab.is_some();
+    lab::update::resume(state);
+    if let Some(lab) = state.screens.lab_mut().filter(|_| !is_own) {
+        lab.notice.get_or_insert_with(|| Notice::Info("browser.last-run".into()));
+    }
 }
 
 /// Opens a round about a protocol, or the practice menu if the protocol has no rules to practice.
@@ -217,7 +242,7 @@ pub(crate) fn close(state: &mut State) {
 }
 
 /// Opens a lesson or the next one of a group, optionally at the place given after a slash.
-fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagnostic> {
+pub(super) fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     let (id, place) = address.split_once('/').unwrap_or((address, ""));
     if id == OWN_LESSON {
         let lesson = own_lesson::read_stored(state)?;
@@ -226,7 +251,7 @@ fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagnostic> {
 
     let lesson = match groups::ids(id) {
         Some(ids) => lesson(store(state).progress().next_among(&ids))?,
-        None => lesson(id)?,
+        None => lesson(id).map_err(|_| Diagnostic::about_word("browser.unknown-link", id))?,
     };
     open_place(state, lesson, place).map_err(|fault| fault.diagnostic)
 }
@@ -270,7 +295,17 @@ fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(),
     if is_mission && suffix == IN_LAB {
         lab::update::open_from_lesson(state);
     }
+    if is_mission && suffix != ALONE && starts_won_mission_again(state, &task_id) {
+        notify(state, "browser.mission-won".into());
+    }
     Ok(())
+}
+
+/// Whether the open lesson shows a mission as unsolved that the learner has won before.
+fn starts_won_mission_again(state: &mut State, task_id: &str) -> bool {
+    let Some(screen) = state.screens.lesson().filter(|screen| screen.awaits_mission()) else { return false };
+    let name = screen.runner.lesson().record_name();
+    store(state).lesson(&name).is_some_and(|record| record.solved_missions().any(|won| won == task_id))
 }
 
 fn has_stopped_at(state: &mut State, lesson: &Lesson, task_id: &str) -> bool {

@@ -24,6 +24,10 @@ const SEARCHED_BYTES: u64 = 65_536;
 /// Opens the chosen files. Several are exports of progress, or the logs of several nodes.
 pub fn open(state: &mut State, names: &[String]) {
     let Some(first) = names.first() else { return };
+    if let Some(name) = names.iter().find(|name| files::kind(Path::new(name)).is_none()) {
+        return notify(state, UiText::plain("browser.unreadable").with("file", name.clone()));
+    }
+
     let exports: Vec<_> = names.iter().map(|name| read_for_import(name)).collect();
     // Any JSON object reads as empty progress, even a node's log of one line.
     let is_export = |(progress, _): &(Progress, _)| names.len() == 1 || progress.has_results();
@@ -34,7 +38,9 @@ pub fn open(state: &mut State, names: &[String]) {
     let is_recording = names.iter().all(|name| input::is_trace(name));
     let result = if is_recording { judge(state, names) } else { open_lesson_or_run(state, first) };
     if let Err(error) = result {
-        state.notice = Some(error.message);
+        notify(state, error.message);
+    } else if !is_recording && names.len() > 1 {
+        notify(state, UiText::plain("browser.only-first").with("file", first.clone()));
     }
 }
 

@@ -1,62 +1,163 @@
-//! What a reload of the web page needs besides the [address](super::address), and which must not be a part of a link.
+//! What a tab of the web page notes about its screen, so that a reload returns to it.
+//!
+//! The URL lags behind and holds only what may be shared, and the stored files have what any tab wrote last. So the note
+//! alone says what opens.
 
-use super::State;
-use crate::teaching::lesson::runner::TurnPosition;
-use crate::tui::{lab, lesson};
+use super::{State, address, notify, own_lesson};
+use crate::model::Diagnostic;
+use crate::storage::journal::{Journal, JournalContents};
+use crate::teaching::lesson::runner::Bookmark;
+use crate::tui::lab::captions::Captions;
+use crate::tui::lab::{self, Lab};
+use crate::tui::lesson::{self, LessonScreen};
+use crate::tui::practice::Practice;
 use serde::{Deserialize, Serialize};
 
-/// What a tab notes about its screen when it closes.
+/// The screen of a tab.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct ReloadNote(OpenWork);
+pub struct ReloadNote {
+    /// Opens whatever `work` does not.
+    address: String,
+    work: Option<OpenWork>,
+}
 
+/// What an [address] cannot tell.
 #[derive(Debug, Serialize, Deserialize)]
 enum OpenWork {
-    /// The moves in a mission or an exercise.
-    Turn(TurnPosition),
+    Lesson(OpenLesson),
+    Lab(OpenLab),
     /// An unfinished practice round, whose answers are in the stored progress.
     Round,
 }
 
+#[derive(Debug, Serialize, Deserialize)]
+struct OpenLesson {
+    id: String,
+    /// The text of a lesson that is not built in.
+    own_text: Option<String>,
+    /// The id of the task, if it was opened without the rest of its lesson.
+    lone_task: Option<String>,
+    is_on_track: bool,
+    bookmark: Bookmark,
+    /// Whether the learner takes their turn in the lab.
+    is_in_lab: bool,
+}
+
+/// A lab with all its runs.
+#[derive(Debug, Serialize, Deserialize)]
+struct OpenLab {
+    journal: JournalContents,
+    /// As [`Captions::to_comments`] writes them.
+    captions: String,
+    is_worth_resuming: bool,
+}
+
 impl ReloadNote {
-    /// The note for the current screen, if it needs one. `is_stored` says whether the browser has stored the progress.
-    pub fn of(state: &State, is_stored: bool) -> Option<ReloadNote> {
+    /// The note for the current screen. `is_stored` says whether the browser has stored the progress.
+    pub fn of(state: &State, is_stored: bool) -> ReloadNote {
         let work = if let Some(screen) = state.screens.lesson() {
-            OpenWork::Turn(screen.runner.turn_position(state.screens.lab().map(|lab| &lab.session))?)
+            Some(OpenWork::Lesson(OpenLesson::of(state, screen)))
+        } else if let Some(practice) = state.screens.practice() {
+            (is_stored && has_unfinished_round(practice)).then_some(OpenWork::Round)
         } else {
-            let practice =
-                state.screens.practice().filter(|practice| !practice.is_test && !practice.is_over())?;
-            let has_answer = practice.round()?.asked().iter().any(|case| case.right.is_some());
-            (has_answer && is_stored).then_some(OpenWork::Round)?
+            state.screens.lab().and_then(OpenLab::of).map(OpenWork::Lab)
         };
-        Some(ReloadNote(work))
+        ReloadNote { address: address::of(state), work }
     }
 
-    /// Completes the screen that the address has just opened.
+    /// Opens the screen again.
     pub fn restore(self, state: &mut State) {
-        match self.0 {
-            OpenWork::Round => {
-                state.notice.get_or_insert_with(|| "browser.round-ended".into());
+        address::close(state);
+        match self.work {
+            Some(OpenWork::Lesson(lesson)) => {
+                if let Err(error) = lesson.restore(state) {
+                    state.notice = Some(error.message);
+                }
             }
-            OpenWork::Turn(position) => return_to(state, &position),
+            Some(OpenWork::Lab(lab)) => {
+                let is_restored = lab.restore(state);
+                if !is_restored {
+                    address::open(state, &self.address);
+                }
+            }
+            Some(OpenWork::Round) => {
+                address::open(state, &self.address);
+                notify(state, "browser.round-ended".into());
+            }
+            None => address::open(state, &self.address),
         }
     }
 }
 
-fn return_to(state: &mut State, position: &TurnPosition) {
-    if !state.screens.lesson().is_some_and(|screen| screen.runner.is_in_turn_of(position)) {
-        return;
+/// Whether a round has answers, and further questions.
+fn has_unfinished_round(practice: &Practice) -> bool {
+    let has_answer =
+        practice.round().is_some_and(|round| round.asked().iter().any(|case| case.right.is_some()));
+    has_answer && !practice.is_test && !practice.is_over()
+}
+
+impl OpenLesson {
+    fn of(state: &State, screen: &LessonScreen) -> OpenLesson {
+        let lesson = screen.runner.lesson();
+        let lab_of_turn = state.screens.lab().filter(|lab| lab.mode.task().is_some());
+        OpenLesson {
+            id: screen.id().into(),
+            own_text: own_lesson::is_open(state).then(|| lesson.file.text().into()),
+            lone_task: screen.lone_task.map(|task| lesson.tasks[task].id.get_ref().clone()),
+            is_on_track: screen.is_on_track,
+            bookmark: screen.runner.bookmark(lab_of_turn.map(|lab| &lab.session)),
+            is_in_lab: lab_of_turn.is_some(),
+        }
     }
-    let lab = state.screens.close_lab();
-    let had_lab = lab.is_some();
-    lab::update::hand_back_run(state, lab);
 
-    let Some(screen) = state.screens.lesson_mut() else { return };
-    screen.runner.return_to_position(position);
-    screen.playback = None;
-    lesson::update::refresh(screen);
-    lesson::update::save_progress(state);
+    fn restore(self, state: &mut State) -> Result<(), Diagnostic> {
+        let place = self.lone_task.map_or_default(|task| task + address::ALONE);
+        match self.own_text {
+            Some(text) => {
+                let lesson = own_lesson::read(state, text.as_bytes())?;
+                address::open_own(state, lesson, &place)?;
+            }
+            None => address::open_lesson(state, &format!("{}/{place}", self.id))?,
+        }
+        if self.is_on_track {
+            lesson::update::follow_track(state);
+        }
 
-    if had_lab {
-        lab::update::open_from_lesson(state);
+        let Some(screen) = state.screens.lesson_mut() else { return Ok(()) };
+        screen.runner.return_to(&self.bookmark);
+        // The learner has already seen the page's animation.
+        let reduced_motion = true;
+        lesson::update::enter_page(screen, reduced_motion);
+        lesson::update::save_progress(state);
+
+        if self.is_in_lab {
+            lab::update::open_from_lesson(state);
+        }
+        Ok(())
+    }
+}
+
+impl OpenLab {
+    /// `None` if the lab has no journal.
+    fn of(lab: &Lab) -> Option<OpenLab> {
+        Some(OpenLab {
+            journal: lab.commands.journal.contents()?,
+            captions: lab.phases.captions.as_ref().map_or_default(|captions| captions.to_comments()),
+            is_worth_resuming: lab.is_worth_resuming(),
+        })
+    }
+
+    /// Returns false if a run cannot be replayed, as that of a trace cannot without its file.
+    fn restore(self, state: &mut State) -> bool {
+        let script = format!("{}{}", self.journal.script, self.captions);
+        let Ok((session, None, captions)) = Captions::of_script(&script) else { return false };
+
+        let journal = Journal::continuing(&state.settings, self.journal);
+        lab::update::open_with_journal(state, session, journal, None);
+        if let Some(lab) = state.screens.lab_mut() {
+            lab.is_stock = !self.is_worth_resuming;
+            lab.show_captions(captions);
+        }
+        true
     }
 }

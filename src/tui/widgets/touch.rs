@@ -37,6 +37,8 @@ pub struct Panel {
     pub on_picture: Option<UiCommand>,
     /// The contents of the text field, if there is one.
     pub input: Option<String>,
+    /// Whether those contents are only a suggestion, which typing replaces.
+    pub is_input_suggested: bool,
     /// Whether the keyboard should open at once.
     pub needs_typing: bool,
     /// Rows of items.

@@ -47,6 +47,9 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) -> bool {
 fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
     let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
     if text.trim().is_empty() {
+        if prompt.is_request() {
+            lab.notice = Some(Notice::Info("browser.empty-request".into()));
+        }
         state.screens.close_overlay();
     } else if uses_verdicts {
         lab.close_search();

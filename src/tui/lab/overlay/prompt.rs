@@ -161,6 +161,10 @@ impl Prompt {
         self.prefix == ":"
     }
 
+    pub(crate) fn is_request(&self) -> bool {
+        self.request.is_some()
+    }
+
     pub fn is_search(&self) -> bool {
         self.prefix == "/"
     }
@@ -382,7 +386,8 @@ impl Prompt {
 
     /// The prompt on a touch screen: a text field, a button for each suggestion, and one that submits.
     pub fn touch_panel(&self, catalog: &MessageCatalog) -> Panel {
-        let mut panel = Panel { input: Some(self.input.text()), ..Panel::default() };
+        let is_input_suggested = self.input.is_placeholder();
+        let mut panel = Panel { input: Some(self.input.text()), is_input_suggested, ..Panel::default() };
         let submit_label = if let Some(route) = self.request {
             add_request_route(&mut panel, route, catalog);
             "browser.send"

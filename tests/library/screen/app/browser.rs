@@ -181,7 +181,11 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
         (vec![export("quorum"), export("one-server")], 2, "Progress imported."),
         (vec![damaged.clone(), export("quorum")], 1, "0.toml is corrupted at line"),
         (vec![damaged], 0, "0.toml is corrupted at line"),
-        (vec![newer], 0, "0.toml was written by a newer version"),
+        (
+            vec![newer],
+            0,
+            "0.toml was written by a newer version of synod (format 2), so this version cannot read",
+        ),
     ];
 
     for (texts, lessons, message) in cases {
@@ -215,6 +219,38 @@ fn a_run_that_was_only_watched_stays_so_at_its_address_but_not_in_a_link() {
         address::open(&mut state, "");
         assert_eq!(state.previous_lab.is_some(), is_resumed, "{keys}");
     }
+}
+
+#[test]
+fn a_link_has_only_the_run_on_the_screen() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut state = home(&folder);
+    address::open(&mut state, "lab=cluster paxos nodes=3 seed=1 format=5\nrequest n1 secret");
+    press(&mut state, "N [Start over] 2 k");
+    assert_eq!(address::to_share(&state).unwrap(), "lab=cluster paxos nodes=3 seed=1 format=5\ncrash n2\n");
+}
+
+#[test]
+fn a_link_that_is_cut_off_anywhere_opens_what_is_left_or_names_that_cause() {
+    let link = "lab=cluster raft nodes=3 format=5\nfire n1 election\nat 12ms\ndeliver n1>n2 vote\n";
+    let folder = tempfile::tempdir().unwrap();
+    let mut state = home(&folder);
+    for end in "lab=c".len()..link.len() {
+        address::open(&mut state, "");
+        address::open(&mut state, &link[..end]);
+        let has_notice = state.notice.is_some() || state.screens.lab().unwrap().notice.is_some();
+        assert_eq!(
+            heard(&state).contains("seems to be cut off"),
+            has_notice,
+            "{}: {}",
+            &link[..end],
+            heard(&state)
+        );
+        state.notice = None;
+    }
+
+    address::open(&mut state, &link.replace("fire", "fly"));
+    assert!(heard(&state).contains("fly") && !heard(&state).contains("cut off"), "{}", heard(&state));
 }
 
 #[test]
