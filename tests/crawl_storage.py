@@ -44,6 +44,11 @@ def fill(reader: Reader) -> None:
     reader.browser.run(FILL)
 
 
+def banner(reader: Reader) -> str:
+    """The warnings above the screen."""
+    return str(reader.browser.run("app.firstElementChild.hidden ? '' : app.firstElementChild.innerText"))
+
+
 def progress_with(lesson: str) -> str:
     return f'schema = 1\n[lessons.{lesson}]\ntask = "end"\nfinished = true\n{END_OF_PROGRESS}'
 
@@ -200,9 +205,10 @@ def two_tabs_without_room(reader: Reader) -> None:
         switch_to(1)
         fill(reader)
         make_run(reader, 1)
-        reader.reads("progress will be lost")
+        reader.reads("your run is not saved")
         go_to(reader, "one-server")
         finish(reader)
+        reader.reads("progress will be lost", "from each tab")
 
         # Progress of the same length still fits.
         switch_to(2)
@@ -229,9 +235,10 @@ def two_tabs_without_room(reader: Reader) -> None:
 
 
 def making_room(reader: Reader) -> None:
-    """Continued copies go first, then the oldest runs. None goes for a setting, or for what would still not fit."""
-    oldest, _, continued, newest = names = [f"synod/lab-{number}.synod" for number in range(1, 5)]
-    old = {name: f"cluster raft seed={seed} format=5\n" + "crash n1\nrestart n1\n" * 20 for name, seed in zip(names, [1, 2, 2, 3])}
+    """Copies go first, then the oldest runs: for progress at once, for a run if the user agrees. None goes for a setting, or for
+    what would still not fit."""
+    oldest, older, _, continued, newest = names = [f"synod/lab-{number}.synod" for number in range(1, 6)]
+    old = {name: f"cluster raft seed={seed} format=5\n" + "crash n1\nrestart n1\n" * 20 for name, seed in zip(names, [0, 1, 2, 2, 3])}
     old[continued] += "crash n2\n"
     reader.open(size=LAPTOP)
     store(reader, old)
@@ -239,24 +246,35 @@ def making_room(reader: Reader) -> None:
     fill(reader)
 
     reader.browser.press("F")
-    reader.reads("progress will be lost")
+    reader.reads("new settings last only")
     assert runs(reader) == old
 
     make_run(reader, 4)
     reader.reads("deleted earlier copies")
     [own] = runs(reader).keys() - old.keys()
-    assert runs(reader).keys() == {oldest, continued, newest, own}
+    assert runs(reader).keys() == {oldest, older, continued, newest, own}
+
+    fill(reader)
+    kept = runs(reader)
+    with second_tab(reader):
+        make_run(reader, 5)
+        reader.reads("your run is not saved", "each tab")
+        assert runs(reader) == kept and "progress" not in banner(reader)
+        reader.click("[Delete the oldest runs]")
+        assert not banner(reader)
+    [other] = runs(reader).keys() - kept.keys()
+    assert runs(reader).keys() == {older, continued, newest, own, other}
 
     fill(reader)
     go_to(reader, "one-server")
     reader.reads("deleted your oldest runs")
-    assert runs(reader).keys() == {continued, newest, own} and PROGRESS in stored(reader)
+    assert runs(reader).keys() == {continued, newest, own, other} and PROGRESS in stored(reader)
 
     kept = runs(reader)
     go_to(reader, "lab=cluster+raft" + "%0Acrash+n1%0Arestart+n1" * 150)
     reader.browser.press("2", "k")
-    reader.reads("progress will be lost")
-    assert runs(reader) == kept
+    reader.reads("your run is not saved")
+    assert runs(reader) == kept and not reader.find_button("Delete")
     go_home(reader)
     reader.browser.run(MAKE_ROOM)
     reader.reload()
@@ -322,9 +340,22 @@ def several_exports(reader: Reader) -> None:
     assert is_finished("one-server", stored(reader)[PROGRESS]) and is_finished("quorum", stored(reader)[PROGRESS])
     drop(progress_with("quorum").replace("schema = 1", "schema = 2"))
     reader.hears("newer version")
+    assert "not be saved" not in reader.heard(), reader.heard()
+
+
+def no_room_for_a_lesson(reader: Reader) -> None:
+    """Its progress fits, and the banner does not deny that."""
+    reader.open(size=LAPTOP)
+    reader.browser.run("localStorage.spare = ' '.repeat(1500)")
+    fill(reader)
+    reader.browser.run("localStorage.removeItem('spare')")
+    reader.drop("homework.toml", (ROOT / "tests/fixtures/homework.toml").read_text(encoding="utf-8"))
+    reader.hears("Five servers run Raft")
+    assert stored(reader).keys() == {PROGRESS}
+    assert "keep its link or file" in banner(reader) and "progress" not in banner(reader), banner(reader)
 
 
 TESTS: list[Callable[[Reader], None]] = [
     playing_run, order_of_runs, released_storage, two_tabs, two_tabs_without_room, making_room, watching, damaged_progress,
-    reload_in_a_task, several_exports,
+    reload_in_a_task, several_exports, no_room_for_a_lesson,
 ]
