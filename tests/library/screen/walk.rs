@@ -22,6 +22,7 @@ use findings::Findings;
 use synod::i18n::Language;
 use user::{Fault, User};
 
+mod accounting;
 mod algorithm;
 mod ballots;
 mod cases;

@@ -61,6 +61,18 @@ fn kills_and_rivals_in_paxos_are_told_consistently() {
     );
 }
 
+#[test]
+fn heartbeats_and_denied_votes_that_a_phase_passes_over_are_accounted_for() {
+    for run in ["→,→,→,k,r,→", "→,→,→,c,→,space,→", "2 t,4 t,→,→,→"] {
+        check_free_play("raft", "--nodes 5 --seed 4", NARROW, run);
+    }
+}
+
+#[test]
+fn a_new_leader_has_not_marked_the_committed_entries_of_the_old_one() {
+    check_free_play("raft", "--nodes 5 --seed 4", NARROW, "W,c,→,k,→,→,→,→");
+}
+
 /// Checks a run in a lab of three nodes, on the smallest screen that has all parts.
 fn check_small(protocol: &str, options: &[(&str, &str)], run: &str) {
     let settings = [&[("nodes", "3")], options].concat();

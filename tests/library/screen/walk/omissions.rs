@@ -73,7 +73,7 @@ pub fn prints(text: &UiText, name: &str) -> bool {
 }
 
 /// The sentences that are whole on the screen.
-fn sentences(frame: &Frame<'_>) -> Vec<UiText> {
+pub fn sentences(frame: &Frame<'_>) -> Vec<UiText> {
     let shown = frame.text(area_of_words(frame)).replace([' ', '\n'], "");
     let mut texts = frame.lab.explanation_texts();
     texts.retain(|text| shown.contains(&frame.app.catalog().format(text).replace(' ', "")));

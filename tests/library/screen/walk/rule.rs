@@ -4,7 +4,9 @@
 //! when the screen changes. It takes its wording from the catalog, with [`Frame::shows`] or [`super::frame::has_key`].
 
 use super::frame::Frame;
-use super::{algorithm, ballots, endings, hints, omissions, rounds, status, tracker, trail, words};
+use super::{
+    accounting, algorithm, ballots, endings, hints, omissions, rounds, status, tracker, trail, words,
+};
 use crate::common::seeds::Kind;
 
 pub const RAFT: &str = "raft";
@@ -57,6 +59,7 @@ pub fn chosen() -> impl Iterator<Item = &'static Rule> {
     let all = [
         words::RULES,
         omissions::RULES,
+        accounting::RULES,
         algorithm::RULES,
         trail::RULES,
         endings::RULES,

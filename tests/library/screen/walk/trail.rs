@@ -9,7 +9,7 @@ use super::words::steps_behind;
 use crate::screen::harness::written_row;
 use std::collections::BTreeMap;
 use synod::i18n::Language;
-use synod::model::{Event, NodeId, NodeSet, UiText};
+use synod::model::{AnyEnvelope, Event, NodeId, NodeSet, UiText};
 use synod::sim::history::timeline::Timeline;
 
 pub const RULES: &[Rule] = &[
@@ -407,18 +407,20 @@ fn lost_elections_have_no_count(frame: &Frame<'_>) -> Verdict {
 /// A sentence about several messages to one node may show a later one instead.
 fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
     let lead = frame.explained();
-    let message = lead.message()?;
+    lead.message()?;
     let mut told = frame.outcome.as_ref().map(|outcome| steps_behind(outcome, frame)).unwrap_or_default();
     told.retain(|raw| raw.node().is_some() && raw.node() == lead.node());
     told.push(lead);
+    Some(told.iter().any(|raw| is_drawn_or_implied(raw, frame)))
+}
 
-    let mut rows = frame.lab.cache.trail.rows.iter();
-    Some(rows.any(|row| {
-        // The missing lane of a dead receiver stands for a loss.
-        let has_broadcast = row.steps.iter().any(|step| {
-            frame.step(*step).message().is_some_and(|it| it.sent_in_step() == message.sent_in_step())
-        });
-        told.iter().any(|raw| row.steps.contains(&raw.step.number))
-            || (has_broadcast && row.down.contains(message.to()))
-    }))
+/// Whether a step has a row. For a request to a dead node, the missing lane in the row of its broadcast is enough.
+pub fn is_drawn_or_implied(raw: &RawStep, frame: &Frame<'_>) -> bool {
+    frame.lab.cache.trail.rows.iter().any(|row| {
+        let is_implied = |lost: &dyn AnyEnvelope| {
+            let mut messages = row.steps.iter().filter_map(|step| frame.step(*step).message());
+            row.down.contains(lost.to()) && messages.any(|other| other.sent_in_step() == lost.sent_in_step())
+        };
+        row.steps.contains(&raw.step.number) || raw.message().is_some_and(is_implied)
+    })
 }
