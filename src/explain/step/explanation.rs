@@ -44,6 +44,9 @@ pub(crate) struct Explanation {
     /// The number of the step whose rule words this sentence. It is the first, if several nodes did the same.
     #[cfg(feature = "screen")]
     pub step: Option<u64>,
+    /// The numbers of all steps that this sentence is about.
+    #[cfg(feature = "screen")]
+    pub outcome_steps: Vec<u64>,
     /// The number of the first step that is explained.
     #[cfg(feature = "screen")]
     pub first_step: u64,
@@ -229,6 +232,8 @@ impl<'a> Selection<'a> {
             outcome: place_of(0).unwrap_or_default(),
             #[cfg(feature = "screen")]
             step: main.occurrences.first().map(|occurrence| occurrence.step),
+            #[cfg(feature = "screen")]
+            outcome_steps: main.occurrences.iter().map(|occurrence| occurrence.step).collect(),
             gist: Some(main.outcome(Form::Short)),
             dispensable: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
             ends_with_violation,

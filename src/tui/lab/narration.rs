@@ -24,6 +24,8 @@ pub(crate) struct Narration {
     pub from: MomentId,
     /// `None` at the start of a run.
     told: Option<Arc<Told>>,
+    /// The steps of a phase that have delivered or dropped the messages which were in flight when the key was pressed.
+    pub ended_flights: Vec<u64>,
     /// The descriptions of the other steps that the words cover. The trail takes them, which saves it a replay.
     pub other_descriptions: Vec<StepDescription>,
 }
@@ -55,7 +57,7 @@ impl Narration {
         let main =
             descriptions.iter().position(|description| Some(description.step.number) == explanation.step);
         let told = main.map(|main| Arc::new(Told { explanation, account: descriptions.remove(main) }));
-        Narration { from, told, other_descriptions: descriptions }
+        Narration { from, told, ended_flights: Vec::new(), other_descriptions: descriptions }
     }
 
     /// For a step that no key has led to: the latest news after step number `after`, as if a key had just played it.
@@ -66,6 +68,21 @@ impl Narration {
             Timeline::of(history).moment_id(first_step.saturating_sub(1)).unwrap_or_default(),
             news,
         )
+    }
+
+    /// The same for a key that has played a phase. Its words may pass over messages that the user has seen in flight.
+    fn of_phase(self, history: &History) -> Narration {
+        let timeline = Timeline::of(history);
+        let began = history.depth(self.from);
+        let ends_flight = |step: &u64| {
+            let is_end = timeline
+                .moment(*step)
+                .is_some_and(|moment| matches!(moment.event, Event::Deliver(_) | Event::Drop(_)));
+            is_end && timeline.message(*step).is_some_and(|message| message.sent_in_step() <= began)
+        };
+
+        let ended_flights = (began + 1..=timeline.current_step_number()).filter(ends_flight).collect();
+        Narration { ended_flights, ..self }
     }
 
     pub fn description(&self) -> Option<&StepDescription> {
@@ -79,10 +96,11 @@ impl Lab {
         self.cache.narration.told.as_ref().map(|told| &told.explanation)
     }
 
-    /// The sentences of that explanation before they are translated.
+    /// The sentences of that explanation, and those about messages that the trail lacks, before they are translated.
     pub fn explanation_texts(&self) -> Vec<UiText> {
         let Some(explanation) = self.shown_explanation() else { return Vec::new() };
-        explanation.sentences.iter().map(|sentence| sentence.text.clone()).collect()
+        let sentences = explanation.sentences.iter().map(|sentence| &sentence.text);
+        sentences.chain(&self.cache.trail.undrawn).cloned().collect()
     }
 
     /// The step that the words lead with, unless an animation has yet to reach it.
@@ -119,12 +137,13 @@ impl Lab {
     pub(super) fn narrate(&self, arrival: Arrival, shown: Option<&Facts>) -> Narration {
         let history = self.session.history();
         let earlier = &self.cache.narration;
-        let with_earlier_words = || Narration { from: self.cache.moment, ..earlier.clone() };
+        let with_earlier_words =
+            || Narration { from: self.cache.moment, ended_flights: Vec::new(), ..earlier.clone() };
 
         match (arrival, shown) {
             (Arrival::Return(narration), _) => narration,
             (Arrival::Phase { from, steps }, _) if steps > 0 => {
-                Narration::new(from, Explanation::with_descriptions(history, steps))
+                Narration::new(from, Explanation::with_descriptions(history, steps)).of_phase(history)
             }
             (_, None) => Narration::of_latest_news(history, 0),
             _ if history.cursor() == self.cache.moment => earlier.clone(),
@@ -136,9 +155,8 @@ impl Lab {
                     .is_some_and(|description| description.is_idle(&Timeline::of(history)));
                 if is_idle && earlier.told.is_some() { with_earlier_words() } else { narration }
             }
-            (Arrival::Command(from) | Arrival::Phase { from, .. }, Some(shown)) => {
-                self.narrate_command(from, shown)
-            }
+            (Arrival::Phase { from, .. }, Some(shown)) => self.narrate_command(from, shown).of_phase(history),
+            (Arrival::Command(from), Some(shown)) => self.narrate_command(from, shown),
         }
     }
 

@@ -36,7 +36,7 @@ pub(in crate::tui::lab) struct Needs {
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
     pub violation: u16,
-    /// Whether the explanation comes with a caption.
+    /// Whether the explanation comes with a caption, or names messages that the trail lacks.
     pub has_long_explanation: bool,
     /// Whether the notice needs a second row of its own.
     pub has_long_notice: bool,

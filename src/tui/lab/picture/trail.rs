@@ -3,8 +3,8 @@
 use super::map;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::diagram::trail::{Trail, has_foreground};
-use crate::explain::step::{Impact, belongs_to_heartbeat};
-use crate::model::Facts;
+use crate::explain::step::{answers_heartbeat, belongs_to_heartbeat};
+use crate::model::{AnyEnvelope, Event, Facts, NodeSet, UiText};
 use crate::protocol::classify;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
@@ -29,6 +29,22 @@ pub(crate) fn background_messages(history: &History, facts: &Facts) -> Vec<u64> 
 
     let heartbeats = facts.messages.iter().filter(|flight| belongs_to_heartbeat(&*flight.message, &timeline));
     heartbeats.map(|flight| flight.message.id().0).collect()
+}
+
+/// The text with this key about the messages of some steps, if there are any.
+fn describe_messages(key: &'static str, steps: &[u64], timeline: &Timeline<'_>) -> Option<UiText> {
+    let messages = || steps.iter().filter_map(|step| timeline.message(*step)).map(|message| &**message);
+    let kind = if messages().all(classify::is_heartbeat) {
+        "undrawn.heartbeats"
+    } else if messages().all(|message| answers_heartbeat(message, timeline)) {
+        "undrawn.heartbeat-replies"
+    } else {
+        "undrawn.messages"
+    };
+
+    let senders: NodeSet = messages().map(AnyEnvelope::from).collect();
+    let text = UiText::plain(key).with("kind", String::from(kind)).with("from", senders);
+    (!steps.is_empty()).then(|| text.with("count", steps.len()))
 }
 
 impl Lab {
@@ -62,29 +78,43 @@ impl Lab {
         self.cache.trail.rows = self.trail.last_rows(view, &self.cache.trail.rows);
         self.cache.trail.folded = self.trail.folded_attempts(view, &self.cache.trail.folded);
         self.cache.trail.recent_after = recent_after;
+        self.cache.trail.undrawn = self.describe_undrawn();
         self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
         self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
         self.cache.trail.background = background_messages(history, &self.facts);
         self.cache.trail.least_height = map::least_lane_rows(self);
     }
 
-    /// The steps whose messages are drawn because the words lead with them.
+    /// The steps that are drawn until the next key even if they change nothing: the one that the words lead with, and
+    /// those whose messages would otherwise vanish.
     fn leading_steps(&self) -> Vec<u64> {
         // Beside another run, a heartbeat that only this side draws would pass for a difference.
         if self.session.twin().is_some() {
             return Vec::new();
         }
-        let Some(lead) = self.cache.narration.description() else { return Vec::new() };
 
-        // Denials that change nothing appear together, or a rival candidate would seem to have had none.
+        let lead = self.cache.narration.description().map(|description| description.step.number);
+        lead.into_iter().chain(self.watched_flights()).collect()
+    }
+
+    /// The steps of the last key that have ended the messages which the picture showed in flight. A story shows none.
+    fn watched_flights(&self) -> impl Iterator<Item = u64> {
+        let steps = if self.is_watching() { &[][..] } else { &self.cache.narration.ended_flights };
+        steps.iter().copied().take_while(|step| *step <= self.facts.step)
+    }
+
+    /// Names the watched messages that have no row, and that the outcome in the words is not about.
+    fn describe_undrawn(&self) -> Vec<UiText> {
+        let told = self.shown_explanation().map_or(&[][..], |words| &words.outcome_steps);
+        let untold = self.watched_flights().filter(|step| !told.contains(step));
+        let undrawn = self.trail.without_row(untold, self.facts.step);
+
         let timeline = Timeline::of(self.session.history());
-        let is_denial =
-            |step: &u64| timeline.message(*step).is_some_and(|reply| classify::is_denied_vote(&**reply));
-        let is_idle_denial = is_denial(&lead.step.number) && lead.effect != Impact::Change;
-        match self.shown_explanation() {
-            Some(words) if is_idle_denial => (words.first_step..=self.facts.step).filter(is_denial).collect(),
-            _ => vec![lead.step.number],
-        }
+        let is_lost =
+            |step: &u64| timeline.moment(*step).is_some_and(|moment| matches!(moment.event, Event::Drop(_)));
+        let (lost, arrived): (Vec<u64>, Vec<u64>) = undrawn.into_iter().partition(is_lost);
+        let sentences = [("undrawn.arrived", arrived), ("undrawn.lost", lost)];
+        sentences.iter().filter_map(|(key, steps)| describe_messages(key, steps, &timeline)).collect()
     }
 
     /// Marks rival candidates in an overview that has just been computed.

@@ -102,7 +102,8 @@ fn an_exported_trail_keeps_the_crash_in_its_place() {
 
 #[test]
 fn one_broadcast_is_finished_before_the_next() {
-    assert_eq!(new_rows(&after("R →*3 W →", WIDE)), [4]);
+    // The first heartbeats are still in flight.
+    assert_eq!(new_rows(&after("R →*3 W →", WIDE)), [4, 4]);
     assert_eq!(new_rows(&after("R →*4 W W W →", WIDE)), [4, 4, 4]);
     assert_eq!(new_rows(&after("R →*4 W W W → →", WIDE)), [4, 4, 4]);
 }

@@ -2,7 +2,8 @@
 
 use crate::screen::driver::press;
 use crate::screen::harness::{
-    App, NARROW, WIDE, assert_screen_snapshot, home_lab, lab, narrow_screen, screen, unframed, until_quiet,
+    App, NARROW, WIDE, assert_screen_snapshot, assert_shows, home_lab, lab, narrow_screen, screen,
+    screen_prose, unframed, until_quiet,
 };
 use crate::screen::picture::whole::played;
 use std::time::Duration;
@@ -214,4 +215,14 @@ fn the_map_stays_until_it_is_switched_off() {
 fn idle_heartbeats_stay_on_the_lane_of_a_leader_between_two_close_ones() {
     let text = narrow_screen(&mut played("cluster raft nodes=3; timeout n2; settle", "→*3"));
     assert!(text.contains("◷ heartbeats continue"), "{text}");
+}
+
+#[test]
+fn heartbeats_that_were_in_flight_are_drawn_until_the_next_key() {
+    let mut app = home_lab("raft", "→*3 k r →");
+    assert_shows(&mut app, "○─ heartbeat ───▶");
+    press(&mut app, "→");
+    assert!(!screen_prose(&mut app, NARROW).contains("heartbeat"));
+
+    assert_shows(&mut home_lab("raft", "→*3 c enter → →"), "heartbeat ok");
 }

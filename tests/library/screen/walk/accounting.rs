@@ -1,13 +1,13 @@
 //! The walk's rules that no message vanishes, and that "committed" has one meaning.
 
-use super::frame::{Frame, RawStep, named};
+use super::frame::{Frame, RawStep, has_key, named};
 use super::omissions::sentences;
 use super::rule::{EVERYWHERE, RAFT, Rule, Verdict, each, rule};
 use super::trail::{is_drawn_or_implied, is_out_of_reach};
 use super::words::steps_behind;
 use crate::screen::harness::unframed;
 use synod::i18n::Language;
-use synod::model::{AnyEnvelope, NodeFacts, UiText};
+use synod::model::{AnyEnvelope, UiText};
 use synod::tui::action::MenuKind;
 use synod::tui::lab::overlay::menu::Menu;
 
@@ -76,11 +76,10 @@ fn nodes_only_mark(frame: &Frame<'_>) -> Verdict {
         return None;
     }
 
-    // Finding the questions is slow, and they name a commit only if a node lags behind one.
-    let facts = &frame.lab.facts;
-    let lags = |node: &NodeFacts| node.up && !node.knows_committed(node.log().unwrap().last_index());
+    // Finding the questions is slow, so they are read only above a commit that no node has marked.
+    let remarks = &frame.lab.cache.overview.table.grid.observations;
     let mut questions = Vec::new();
-    if facts.nodes.iter().any(lags) {
+    if remarks.iter().any(|remark| has_key(&remark.text, "observed.committed")) {
         let menu = Menu::new(MenuKind::Why, frame.lab, Language::En);
         questions.extend(menu.items.iter().map(|item| catalog.format(&item.label)));
     }

@@ -230,8 +230,9 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
         rows[row].steps.iter().all(|step| is_idle_denial(frame.step(*step)) && is_mark_in_view(step))
     };
 
-    // If the words lead with a denial, all those of the phase are drawn.
+    // One that the user has just seen in flight is drawn until the next key, and so are those that the words lead with.
     each(denials, |denial| match places.get(&denial.step.number) {
+        Some(_) if denial.message().unwrap().sent_in_step() <= frame.before.facts.step => true,
         Some(row) => !has_other_row || !is_repetition(*row) || is_idle_denial(frame.explained()),
         None => {
             places.contains_key(&denial.message().unwrap().sent_in_step())

@@ -126,6 +126,8 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     };
 
     let mut sentences = styled(explanation, None, cx);
+    let undrawn = lab.cache.trail.undrawn.iter().map(|text| spaced(&catalog.format(text), catalog));
+    sentences.extend(undrawn.map(|text| vec![(text, theme.text)]));
 
     // The detailed level also says what the step sent.
     if catalog.language.is_detailed() && explanation.first_step == lab.facts.step {
