@@ -205,7 +205,9 @@ impl Audit<'_> {
             let shown = lab(&self.app).client_at(node, Language::En.catalog());
             if let Some(required) = clients::required(node, raw) {
                 let is_shown = shown.as_ref().is_some_and(|(number, _)| {
-                    *number == required || clients::is_tracked(*number, lab(&self.app).tracked_round(), raw)
+                    *number == required
+                        || clients::is_ahead_in_queue(*number, required, raw)
+                        || clients::is_tracked(*number, lab(&self.app).tracked_round(), raw)
                 });
                 self.record(
                     "client shown",

@@ -1,7 +1,9 @@
 //! The requests and answers of clients, on the screen and as text.
 
 use crate::screen::driver::press;
-use crate::screen::harness::{NARROW, app, assert_screen_snapshot, home_lab, lab, screen, session};
+use crate::screen::harness::{
+    NARROW, app, assert_screen_snapshot, assert_shows, home_lab, lab, screen, session,
+};
 use std::assert_matches;
 use synod::i18n::Language;
 use synod::model::{LinearizabilityViolation, RequestStatus};
@@ -157,5 +159,19 @@ fn the_value_that_a_client_got_instead_fits_above_the_last_card() {
         let text = screen(&mut app, NARROW);
         let row = text.lines().find(|row| row.contains('▾')).unwrap();
         assert!(row.contains("Kiki") && row.ends_with("Momo"), "{text}");
+    }
+}
+
+#[test]
+fn of_several_waiting_writes_the_oldest_stays_in_view_with_their_number() {
+    let mut app = home_lab("raft", "→*4 c enter");
+    for (keys, client) in [
+        ("c enter", "x=1 waiting, and 1 more"),
+        ("→", "x=1 waiting, and 1 more"),
+        ("c enter", "x=1 waiting, and 2 more"),
+        ("k", "x=1 no reply, and 2 more"),
+    ] {
+        press(&mut app, keys);
+        assert_shows(&mut app, client);
     }
 }

@@ -316,7 +316,8 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
     each(at_index.filter(|_| is_running), |reply| named(&repair.title, "follower").contains(reply.from()))
 }
 
-/// A request that has only just been sent or answered is news, and may stand there instead.
+/// A request that has only just been sent or answered is news, and may stand there instead. So may an older one that
+/// still waits.
 fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
     let round = frame.lab.tracked_round().filter(|round| is_open(round))?;
@@ -338,7 +339,8 @@ fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     at_node.next().filter(is_unchanged)?;
     let (number, _) = at_node.find(|(_, request)| request.ticket.index > 0 && is_tracked(request))?;
     let (shown, _) = frame.lab.client_at(node, frame.app.catalog())?;
-    Some(shown == number + 1)
+    let is_ahead_in_queue = shown <= number && facts.clients.get(shown - 1).is_some_and(is_waiting);
+    Some(shown == number + 1 || is_ahead_in_queue)
 }
 
 fn names_owner(frame: &Frame<'_>) -> Verdict {

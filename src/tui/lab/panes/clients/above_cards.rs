@@ -21,24 +21,62 @@ pub(in crate::tui::lab) fn draw(
         let Some(request) = request_at(node, cx.lab) else { continue };
         let (outcome, outcome_style) = knowledge(request, cx);
         let short_outcome = Wording::Short.format(&request.client_knowledge_text(cx.catalog), cx.catalog);
+
+        let others = others_in_queue(request, cx.lab);
+        let with_count = |text: String, wording: Wording| match others {
+            0 => text,
+            _ => wording
+                .format(&UiText::plain("clients.more").with("text", text).with("count", others), cx.catalog),
+        };
         shown.push(ShownClient {
             card,
             subject: request.request_label(cx.catalog),
-            outcome,
-            short_outcome,
+            outcome: with_count(outcome, Wording::Full),
+            short_outcome: with_count(short_outcome, Wording::Short),
             outcome_style,
         });
     }
     clients::draw(painter, row, &shown);
 }
 
-/// The request to show above a node. If the latest one is a write without news, it gives way to that of the tracker.
+/// The request to show above a node. If the latest one is a write without news, it gives way to that of the tracker. Of
+/// several writes without an answer, the oldest stays in view.
 fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     let latest = latest_request(node, lab)?;
-    if latest.is_read() || has_news(latest, lab) {
+    if latest.is_read() {
         return Some(latest);
     }
-    tracked_request(node, lab).or(Some(latest))
+    let shown = if has_news(latest, lab) { latest } else { tracked_request(node, lab).unwrap_or(latest) };
+
+    let queue = queue_at(node, lab);
+    if !queue.contains(&shown.number) {
+        return Some(shown);
+    }
+    lab.cache.requests.iter().find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
+}
+
+/// The numbers of the last requests to a node that wait together, or that have been left without a reply in one term.
+fn queue_at(node: NodeId, lab: &Lab) -> Vec<u64> {
+    let mut taken = lab
+        .facts
+        .clients
+        .newest_first()
+        .filter(|(_, request)| request.node == node && !matches!(request.status, RequestStatus::Refused(_)))
+        .peekable();
+    let Some(&(_, newest)) = taken.peek() else { return Vec::new() };
+
+    let is_alike = |request: &Request| match (&request.status, &newest.status) {
+        (RequestStatus::Pending, RequestStatus::Pending) => true,
+        (RequestStatus::Unknown, RequestStatus::Unknown) => request.ticket.epoch == newest.ticket.epoch,
+        _ => false,
+    };
+    taken.take_while(|(_, request)| is_alike(request)).map(|(index, _)| index + 1).collect()
+}
+
+/// The number of other requests that a shown one stands for.
+fn others_in_queue(shown: &AttemptRow, lab: &Lab) -> usize {
+    let queue = queue_at(shown.node(), lab);
+    if queue.contains(&shown.number) { queue.len() - 1 } else { 0 }
 }
 
 /// Whether a request has just been sent, or the last key has ended its wait.

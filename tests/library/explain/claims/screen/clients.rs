@@ -37,8 +37,8 @@ pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> boo
 }
 
 /// The number of the request that must stand above a node: its last one that was not rejected, if that has no answer or
-/// is the newest of all. Only that of the tracker may take its place. An answered request does not return after a later
-/// one to its node.
+/// is the newest of all. Only that of the tracker, or one that is ahead in its queue, may take its place. An answered
+/// request does not return after a later one to its node.
 pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     if has_retries(raw) || is_just_asked(node, raw) {
         return None;
@@ -53,6 +53,17 @@ pub fn required(node: NodeId, raw: &Raw) -> Option<u64> {
     }
     (age == 0 || matches!(request.status, RequestStatus::Pending | RequestStatus::Unknown))
         .then_some(index + 1)
+}
+
+/// Whether a request is older than the required one, and both are waiting or both will get no reply.
+pub fn is_ahead_in_queue(number: u64, required: u64, raw: &Raw) -> bool {
+    let status = |number: u64| &raw.now.clients.get(number - 1).unwrap().status;
+    number < required
+        && matches!(
+            (status(number), status(required)),
+            (RequestStatus::Pending, RequestStatus::Pending)
+                | (RequestStatus::Unknown, RequestStatus::Unknown)
+        )
 }
 
 /// Whether a round is about the request with this number.
