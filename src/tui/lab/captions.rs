@@ -167,6 +167,10 @@ pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
 impl Lab {
     /// Shows the captions of the script that has made the run, if it has any. Otherwise the run may be a story.
     pub(crate) fn show_captions(&mut self, mut captions: Captions) {
+        if captions.steps > 0 || self.session.setup().recording.is_some() {
+            self.opened_run = Some(self.session.run_name());
+        }
+
         captions.conclude(self.cache.moment);
         if captions.passages.iter().any(|passage| !passage.text.is_empty()) {
             self.phases.captions = Some(Arc::new(captions));
@@ -174,6 +178,11 @@ impl Lab {
         } else {
             self.make_story_of_violation();
         }
+    }
+
+    /// Whether the current run comes from a script or a trace.
+    pub(super) fn is_opened_run(&self) -> bool {
+        self.phases.captions.is_some() || self.opened_run == Some(self.session.run_name())
     }
 
     /// The caption of the current step. Steps that the user has added have none.

@@ -14,9 +14,11 @@ use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use featured::FeaturedBug;
 use std::sync::Arc;
+use trial::Trial;
 
 pub mod featured;
 pub(super) mod keys;
+pub(super) mod trial;
 mod update;
 pub(super) mod view;
 
@@ -27,6 +29,9 @@ pub(super) struct Stories {
     opened: Vec<BugStory>,
     /// The index of the current run's.
     current: Option<usize>,
+    trials: Vec<Trial>,
+    /// The bug from whose story or trial `u` has last led back to the list.
+    pub left_bug: Option<&'static InjectedBug>,
 }
 
 #[derive(Debug)]

@@ -210,7 +210,7 @@ impl Lab {
         self.refresh();
     }
 
-    /// Injects a bug or fixes it, and shows the cluster.
+    /// Injects a bug, opens its [trial](super::trial) or fixes it, and shows the cluster.
     pub(crate) fn try_bug(&mut self, bug: &'static InjectedBug, is_wanted: bool) {
         self.pause();
         self.notice = None;
@@ -218,7 +218,11 @@ impl Lab {
 
         // A story from a file may have been about another protocol than this run.
         let Some(bug) = self.facts.profile.bug(bug.name) else { return };
-        if self.facts.injected_bugs.contains(&bug) != is_wanted {
+        let featured = featured::find(self.facts.profile, bug);
+        if let Some(featured) = featured.filter(|_| is_wanted && self.tries_bugs_afresh()) {
+            self.compare(None);
+            self.look_around(|lab| lab.open_trial(featured));
+        } else if self.facts.injected_bugs.contains(&bug) != is_wanted {
             self.run(if is_wanted { Event::InjectBug(bug) } else { Event::FixBug(bug) }.into());
         }
     }

@@ -49,7 +49,7 @@ impl Lab {
     }
 
     /// Whether the way to the current step has one that was not prepared. Choosing bugs does not count.
-    pub(super) fn has_users_step(&self) -> bool {
+    pub(crate) fn has_users_step(&self) -> bool {
         let history = self.session.history();
         let last_prepared = self.last_prepared_step();
 

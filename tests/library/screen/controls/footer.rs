@@ -138,11 +138,8 @@ fn assert_footer_has(app: &mut App, widths: &[u16], keys: &[&str]) {
 fn the_footer_offers_a_restart_while_any_node_is_down() {
     for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4")] {
         let mut app = home_lab(protocol, keys);
-        assert_footer_has(
-            &mut app,
-            &[80, 99, 100, 120],
-            &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"],
-        );
+        assert_footer_has(&mut app, &[80], &["→", "space", "u", "1-5", "k", "c", "r", "?"]);
+        assert_footer_has(&mut app, &[99, 100, 120], &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"]);
         assert_footer_has(&mut app, &[60, 70], &["1-5", "r", "?"]);
         press(&mut app, "p");
         assert_footer_has(&mut app, &[80, 100, 120], &["1-5", "p", "r", "?"]);
@@ -185,7 +182,7 @@ fn the_victim_keeps_its_name_beside_the_restart() {
         let victim = lab(&app).selection.node;
         for is_ascii in [false, true] {
             app.theme = Theme::new(ThemeName::Dark, Depth::None, is_ascii);
-            assert_footer_has(&mut app, &[80, 90, 100, 120], &["k", victim.name(), "c", "x", "r", "?"]);
+            assert_footer_has(&mut app, &[80, 90, 100, 120], &["k", victim.name(), "c", "r", "?"]);
         }
     }
 }
@@ -208,5 +205,27 @@ fn from_120_columns_the_footer_names_the_way_out() {
             assert_footer_has(&mut home_lab(protocol, keys), &[120, 130, 140, 200], &["w", "esc"]);
         }
         assert_footer_has(&mut home_lab(protocol, ""), &[120], &["p", "esc"]);
+    }
+}
+
+#[test]
+fn two_blanks_stand_before_every_key_at_every_width() {
+    for (protocol, keys) in
+        [("raft", ""), ("raft", "→*3 k →*3"), ("paxos", "→ 1 k 4"), ("raft", "→*3 k →*3 w enter")]
+    {
+        let mut app = home_lab(protocol, keys);
+        for language in [Language::En, Language::Zh] {
+            app.language = language;
+            for columns in [40, 50, 60, 70, 80, 90, 120] {
+                let footer = footer_cells(&app, (columns, 24)).concat();
+                for key in ["space", "u", "1-5", "k", "c", "x", "r", "esc", "?"] {
+                    let padded = format!("{footer} ");
+                    assert!(
+                        !padded.contains(&format!(" {key} ")) || padded.contains(&format!("  {key} ")),
+                        "{footer}"
+                    );
+                }
+            }
+        }
     }
 }

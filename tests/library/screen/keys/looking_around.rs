@@ -183,7 +183,7 @@ fn any_other_step_replaces_the_run_to_resume() {
     for keys in [
         "↓ enter →",
         "↓ ↓ enter esc k",
-        "↓ ↓ enter t",
+        "↓ ↓ enter t →",
         "↓ ↓ enter g p k",
         "↓ ↓ enter esc N [given logs] `1 2` enter",
         "/ `split vote raft` enter →",

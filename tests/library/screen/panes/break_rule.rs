@@ -13,6 +13,7 @@ use ratatui::layout::Rect;
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
+use synod::tui::action::MenuKind;
 use synod::tui::app::update;
 use synod::tui::lab::story::featured;
 use synod::tui::widgets::touch::Picture;
@@ -267,8 +268,63 @@ fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run
 }
 
 #[test]
+fn leaving_a_bug_that_was_opened_from_the_home_screen_leads_to_the_list_at_that_bug() {
+    for keys in ["↓ enter u", "↓ t u", "tab ↓ enter u", "tab ↓ t → u u", "↓ t g u u"] {
+        let app = from_home(Language::En, keys);
+        assert_eq!((menu(&app).kind, menu(&app).selected), (MenuKind::BreakRule, 1), "{keys}");
+    }
+    for mut app in [home_lab("raft", "b g"), from_home(Language::En, "esc k b enter")] {
+        press(&mut app, "u");
+        assert!(app.screens.overlay().is_none());
+    }
+}
+
+#[test]
+fn a_trial_starts_on_the_cluster_of_its_story_with_a_goal_and_the_keys_for_its_moves() {
+    for (protocol, tab) in [("raft", ""), ("paxos", "tab")] {
+        let profile = synod::catalog::protocol(protocol).unwrap().profile;
+        let mut app = from_home(Language::En, tab);
+        for (digit, featured) in
+            (1..).zip(featured::of(profile)).filter(|(_, it)| it.script.contains("in violated"))
+        {
+            press(&mut app, &digit.to_string());
+            let facts = &lab(&app).facts;
+            assert!(featured.script.contains(&format!("nodes={}", facts.nodes.len())));
+            assert_eq!((facts.step, &facts.injected_bugs[..]), (0, &[featured.bug][..]));
+
+            let shown = screen(&mut app, NARROW);
+            assert!(shown.contains("Try to cause this: "), "{shown}");
+            let wide = screen(&mut app, WIDE);
+            assert!(!wide.contains(featured.bug.name), "{wide}");
+
+            let verbs =
+                [("timeout", "t"), ("kill", "k"), ("write", "c"), ("request", "c"), ("deliver", "↑↓")];
+            let footer: Vec<&str> = shown.lines().last().unwrap().split_whitespace().collect();
+            for (verb, key) in verbs {
+                assert!(
+                    !featured.script.contains(&format!("\n{verb} ")) || footer.contains(&key),
+                    "{key}\n{shown}"
+                );
+            }
+            press(&mut app, "b");
+        }
+    }
+}
+
+#[test]
+fn the_goal_of_a_trial_goes_when_it_is_reached() {
+    let mut app = from_home(Language::En, "t → 3 t");
+    for _ in 0..6 {
+        press(&mut app, "→");
+    }
+    let violations = &lab(&app).facts.safety.violations;
+    assert!(violations.iter().any(|violation| violation.guarantee == "election_safety"));
+    assert!(!screen(&mut app, NARROW).contains("Try to cause"));
+}
+
+#[test]
 fn after_a_story_a_bug_is_tried_in_the_own_run() {
-    let mut app = from_home(Language::En, "");
+    let mut app = from_home(Language::En, "esc c enter b");
     play_to_the_end(&mut app);
     press(&mut app, "b");
     assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));

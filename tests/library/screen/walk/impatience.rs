@@ -1,6 +1,6 @@
 //! Impatient play: seeded keys of a beginner who never waits for a round to end.
 //!
-//! Each run begins in one of the home screen's two labs, and uses only the README's six keys, `enter` and the digits.
+//! Each run begins in one of the home screen's two labs, and uses only the README's keys and `enter`.
 
 use super::findings::Findings;
 use super::free_play::play_each;

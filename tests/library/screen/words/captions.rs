@@ -92,3 +92,10 @@ fn a_reload_keeps_the_captions() {
     address::open(&mut reloaded, "lab=cluster raft\n# caption=[0,1,99,\"Beyond the run.\"]");
     assert!(!address::of(&reloaded).contains("Beyond"));
 }
+
+#[test]
+fn the_palette_leads_to_the_start_of_an_opened_script_that_has_no_comments() {
+    let mut app = open("cluster raft\ntimeout n1\nsettle");
+    press(&mut app, "c enter f enter");
+    assert!(lab(&app).facts.step == 0 && app.screens.overlay().is_none());
+}

@@ -44,12 +44,13 @@ fn after_a_step_back_the_hint_names_the_key_for_a_phase() {
 
 #[test]
 fn the_idle_hint_offers_a_failing_run_until_the_user_does_more_than_step() {
-    for keys in ["t →", "t space*3 →*2", "tab t →*6", "tab t →*7"] {
-        let mut app = from_home(&format!("↓*3 enter {keys}"));
+    for keys in ["↓ enter →*4 b t →", "↓ enter →*4 b t space*3 →*2", "enter b t →*6", "enter b t →*7"]
+    {
+        let mut app = from_home(&format!("↓ {keys}"));
         assert_says(&mut app, NARROW, ["Press g to look for a", "按 g "]);
     }
 
-    let mut app = from_home("↓*3 enter t c enter →*4");
+    let mut app = from_home("↓ ↓ enter →*4 b t c enter →*4");
     assert_says(&mut app, NARROW, ["Only heartbeats remain. Press c", "按 c "]);
 }
 
@@ -57,7 +58,7 @@ fn the_idle_hint_offers_a_failing_run_until_the_user_does_more_than_step() {
 fn a_run_is_called_yours_only_after_a_step_of_your_own() {
     for (keys, is_own) in [
         ("↓*3 enter g", false),
-        ("↓*3 enter t → g", false),
+        ("↓*3 enter t g", false),
         ("↓ ↓ enter b g", false),
         ("↓*3 enter t k g", true),
         ("↓ ↓ enter → b g", true),
@@ -142,7 +143,7 @@ fn esc_is_labeled_home_only_if_it_leads_to_the_main_list() {
 #[test]
 fn an_acceptor_that_has_missed_the_decision_restarts_before_the_next_proposal() {
     let mut app = from_home("↓ enter 1 k →*7");
-    assert_says(&mut app, NARROW, ["Press r to restart n1 before you propose.", "r 重启 n1，再提议。"]);
+    assert_says(&mut app, NARROW, ["Press r to restart n1.", "r 重启 n1"]);
 }
 
 #[test]

@@ -34,11 +34,13 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
     items
 }
 
-/// The index of the featured bug after that of the story.
+/// The index of the featured bug after that of the story, or else of the one that the user has left.
 pub fn next_featured(lab: &Lab) -> Option<usize> {
-    let watched = &lab.story()?.subject.bugs;
-    let index = featured::of(lab.facts.profile).position(|featured| watched.contains(&featured.bug))?;
-    Some((index + 1) % featured::of(lab.facts.profile).count())
+    let bugs = || featured::of(lab.facts.profile).map(|featured| featured.bug);
+    let Some(story) = lab.story() else { return bugs().position(|bug| Some(bug) == lab.stories.left_bug) };
+
+    let index = bugs().position(|bug| story.subject.bugs.contains(&bug))?;
+    Some((index + 1) % bugs().count())
 }
 
 /// Every bug of the protocol.

@@ -68,7 +68,7 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     rows.sort_by_key(|row| {
         ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
     });
-    if lab.phases.captions.is_some() {
+    if lab.is_opened_run() {
         // A lecturer returns to the script's start after opening it, and after each experiment.
         rows.sort_by_key(|row| row.action != LabAction::FirstStep);
     }
