@@ -28,10 +28,19 @@ pub fn of_lab() -> Vec<String> {
     let catalog = Language::En.catalog();
     // A variant for a touch screen, a narrow column, a search or an early lesson is used wherever its text is.
     let has_text = |key: &String| {
-        ["-touch", "-narrow", "-keywords", "-label", "-without-log", "-without-ballot", "-without-commit"]
-            .iter()
-            .filter_map(|end| key.strip_suffix(end))
-            .any(|text| catalog.has(text))
+        [
+            "-touch",
+            "-narrow",
+            "-keywords",
+            "-label",
+            "-without-log",
+            "-without-ballot",
+            "-without-commit",
+            "-without-next",
+        ]
+        .iter()
+        .filter_map(|end| key.strip_suffix(end))
+        .any(|text| catalog.has(text))
     };
     keys.extend(catalog.all().map(|(key, _)| key).filter(has_text));
     let short_help = help_lines().map(|line| format!("{}-short", line.description));

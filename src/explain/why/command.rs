@@ -6,7 +6,7 @@
 use super::causal_history::MessageFate;
 use super::client::is_newest_rejected;
 use super::inquiry::Inquiry;
-use super::{StateLocation, WhyAnswer};
+use super::{StateLocation, WhyAnswer, health};
 use crate::explain::step::StepDescription;
 use crate::model::{Event, MessageId, UiText};
 use crate::sim::history::History;
@@ -22,12 +22,24 @@ impl Inquiry<'_, '_> {
         };
 
         let sim = self.past.cluster();
-        let Err(refusal) = sim.check(&event) else { return dry_run(&event, self.past.history) };
+        let Err(refusal) = sim.check(&event) else {
+            return self
+                .explain_reset_timer(&event)
+                .unwrap_or_default()
+                .with(dry_run(&event, self.past.history));
+        };
 
         // The evidence is the step since which the event's node or message has made it impossible.
         let node_step = self.blocking_place(&event).map(|place| self.last_write(place));
         let message_step = event.message().and_then(|id| self.blocking_step(id));
         WhyAnswer::new(refusal).with_evidence_from(node_step).with_evidence_from(message_step)
+    }
+
+    /// Why a follower's timer does not run out by itself.
+    fn explain_reset_timer(&self, event: &Event) -> Option<WhyAnswer> {
+        let Event::Timeout(node, ..) = *event else { return None };
+        let leader = health::heard_leader(self.facts.node(node)?, self.facts)?;
+        Some(WhyAnswer::new(UiText::plain("why-not.timer-reset").with("node", node).with("leader", leader)))
     }
 
     /// The fate of the newest message that fits the address in a command.

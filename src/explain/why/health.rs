@@ -264,3 +264,11 @@ fn has_deliverable_message(sender: NodeId, facts: &Facts) -> bool {
     let mut sent = facts.messages.iter().filter(|in_flight| in_flight.message.from() == sender);
     sent.any(|in_flight| facts.can_arrive(in_flight))
 }
+
+/// The leader whose heartbeats can reach a follower, if there is one.
+pub(super) fn heard_leader(follower: &NodeFacts, facts: &Facts) -> Option<NodeId> {
+    let known = follower.known_leader().filter(|leader| *leader != follower.id)?;
+    let leader = facts.leaders().find(|leader| leader.id == known && leader.epoch == follower.epoch)?;
+    let sends_heartbeats = !leader.paused && leader.timers.iter().any(|(timer, _)| timer.is_heartbeat);
+    (sends_heartbeats && facts.can_deliver(known, follower.id)).then_some(known)
+}

@@ -199,6 +199,7 @@ impl<'a> Survey<'a> {
             self.about_violations(),
             self.about_screen(),
             Vec::from_iter(self.about_missing_leader()),
+            Vec::from_iter(self.about_deaf_leader()),
             Vec::from_iter(self.about_orphaned_entry()),
             clients.waiting,
             self.about_doubt(),

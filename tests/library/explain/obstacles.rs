@@ -55,7 +55,7 @@ fn a_commit_outlives_the_memory_of_its_leader() {
     let parts = [
         "Entry 1 was committed in step 11",
         "no longer the leader",
-        "n2 went on to commit entry 1 after receiving a new request",
+        "n2 went on to mark entry 1 committed after receiving a new request",
     ];
     assert_explains(&printed("raft", &commands, "why-not commit n2 1"), &parts, "only 0");
     assert_explains(
@@ -89,7 +89,7 @@ fn configurations_are_described_in_words() {
     let parts = [
         "n1 is asked to remove n3",
         "a change of the members to n1 and n2",
-        "first commit an entry from its own term",
+        "first mark an entry from its own term",
         "[no-op]",
     ];
     assert_explains(&events, &parts, "n1 n2");

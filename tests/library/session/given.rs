@@ -302,7 +302,10 @@ fn an_entry_that_is_given_as_committed_is_not_committed_again() {
     let session =
         session_from_script("cluster raft nodes=3\ngiven n1 1,1 leader commit=1; n2 1,1\nrun 200ms");
     assert!(show(&session, "why commit n1").contains("has been 2"));
-    assert_eq!(show(&session, "why commit n1 1"), "n1 had already committed entry 1 in the initial state.\n");
+    assert_eq!(
+        show(&session, "why commit n1 1"),
+        "n1 had already marked entry 1 committed in the initial state.\n"
+    );
 }
 
 #[test]

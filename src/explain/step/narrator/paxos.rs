@@ -5,7 +5,7 @@
 
 use super::Narrator;
 use crate::explain::step::statement::Detail;
-use crate::explain::step::{Chosen, Statement, StepContext, StepDescription, Weight};
+use crate::explain::step::{Chosen, Statement, StepContext, StepDescription, Weight, nodes_where};
 use crate::model::{Activity, AnyEnvelope, Ballot, Command, Datum, Event, NodeFacts, NodeSet, UiText};
 use crate::protocol::multi_paxos::elections::ELECTION;
 use crate::protocol::multi_paxos::guarantees::records_by_slot;
@@ -454,9 +454,11 @@ fn explain_adoption(adoption: &mut Statement, context: &StepContext<'_>) {
     let config = context.cluster.config();
     let may_be_chosen = config.acceptors().without(without_value).len() >= config.quorum();
 
-    let key = if reporters.len() >= context.cluster.config().quorum()
-        && context.cluster.facts().assumptions_hold()
-    {
+    // With a bug, a majority may report what it has not accepted.
+    let mut chosen = paxos_record(context.cluster.safety()).chosen.iter();
+    let is_chosen = chosen.any(|value| Datum::from(value) == *adoption.value("value"));
+
+    let key = if reporters.len() >= config.quorum() && is_chosen {
         "rule.paxos.adopt-highest.proven"
     } else if !may_be_chosen {
         "rule.paxos.adopt-highest.by-rule"
@@ -490,6 +492,24 @@ fn conclude(statements: &mut Vec<Statement>, context: &StepContext<'_>) {
     prefer_reported_values(statements);
     attach_late_promise(statements);
     explain_hopeless_count(statements, context);
+    name_untold_proposers(statements, context);
+}
+
+/// Says why the other proposers, if they are no acceptors, do not learn a decision with them.
+fn name_untold_proposers(statements: &mut [Statement], context: &StepContext<'_>) {
+    let config = context.cluster.config();
+    let Some(decision) = statements.iter_mut().find(|statement| statement.follows(&LEARN)) else { return };
+    if !config.has_separate_roles() || !matches!(decision.consequence, Detail::Usual) {
+        return;
+    }
+
+    let untold = nodes_where(config.proposers().without(decision.nodes("from")), |proposer| {
+        let node = context.cluster.node(proposer);
+        node.up && known_decision(&node).is_none()
+    });
+    if !untold.is_empty() {
+        decision.set("names", untold).set_consequence("rule.paxos.learn.acceptors-only");
+    }
 }
 
 /// Says so if a proposer counts the acceptances of a ballot that no majority can accept any more.

@@ -69,6 +69,21 @@ impl Survey<'_> {
         }
     }
 
+    /// Why nobody replaces a leader that can send to its followers, but cannot hear from a majority.
+    pub(super) fn about_deaf_leader(&self) -> Option<Question> {
+        let facts = self.facts;
+        let leader = facts.newest_leader().filter(|leader| !facts.reaches_majority_of_followers(leader))?;
+
+        let is_unheard = |node: &&NodeFacts| {
+            health::heard_leader(node, facts) == Some(leader.id) && facts.is_cut(node.id, leader.id)
+        };
+        let followers: NodeSet = facts.nodes.iter().filter(is_unheard).map(|node| node.id).collect();
+
+        let text = UiText::plain("question.no-election").with("node", followers).with("leader", leader.id);
+        let answer = text.clone().reworded("why-not.timer-reset");
+        (!followers.is_empty()).then(|| Question::new(text, Part::Sentence(answer)))
+    }
+
     /// Leaders that have a successor and have heard nothing of it.
     pub(super) fn about_stale_leaders(&mut self) -> Vec<Question> {
         let facts = self.facts;

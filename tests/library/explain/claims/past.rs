@@ -183,6 +183,14 @@ fn elections(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "voted-itself" => since("voted_for", claim.value("node")),
         "commit-candidate" => since("role", "candidate".into()),
         "commit-alone" => since("leader", Datum::Nothing),
+        "timer-reset" => {
+            let leader = run.node(claim.node("leader"));
+            let follows = |node| {
+                run.node(node).known_leader() == Some(leader.id) && run.node(node).epoch == leader.epoch
+            };
+            leader.status.activity == Activity::Leading
+                && super::questions::named(claim, "node").iter().all(follows)
+        }
         "follows" => {
             let leader = run.node(claim.node("leader")).status;
             since("leader", claim.value("leader"))

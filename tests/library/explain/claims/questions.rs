@@ -82,7 +82,7 @@ pub fn premise_holds(claim: &Claim<'_>, question: &Question) -> Option<bool> {
 }
 
 /// The nodes of an argument, which may hold one or several.
-fn named(claim: &Claim<'_>, name: &str) -> NodeSet {
+pub fn named(claim: &Claim<'_>, name: &str) -> NodeSet {
     match claim.value(name) {
         Datum::Node(node) => [node].into_iter().collect(),
         Datum::Nodes(nodes) => nodes,
@@ -144,6 +144,7 @@ fn about_node(claim: &Claim<'_>, key: &str, node: &NodeFacts) -> Option<bool> {
             let copies = voters.iter().filter(|voter| entry(run.node(*voter)) == entry(node)).count();
             leads && !node.knows_committed(claim.number("index")) && 2 * copies > voters.len()
         }
+        "question.no-election" => node.status.activity == Activity::Following,
         "question.stale" => leads && facts.leaders().any(|other| other.status.epoch > node.status.epoch),
         _ => return has_not_happened(claim, key.strip_prefix("why-not.ask-")?, node),
     })

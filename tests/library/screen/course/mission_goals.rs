@@ -286,6 +286,6 @@ fn a_violation_says_that_a_committed_entry_was_replaced() {
     let mut app = open("lose-a-write", Language::En);
     press_without_frames(&mut app, "3 k c enter → → r t → → c enter → →");
     let seen = screen_prose(&mut app, NORMAL);
-    assert!(seen.contains("The entry that n1 had committed at index 1 was replaced"), "{seen}");
+    assert!(seen.contains("The entry that n1 had marked committed at index 1 was replaced"), "{seen}");
     assert!(seen.contains("t2 +20 ✓") && !seen.contains("shrank"), "{seen}");
 }

@@ -284,12 +284,12 @@ fn assert_true(place: &str, keys: &str, text: &str) {
 #[test]
 fn a_report_that_arrives_after_the_proposal_is_marked_in_a_mission() {
     let keys = "space space k d d 5 c enter → →";
-    assert_true("paxos-adopt/half-accepted", keys, "promised late report promised 1.n5 proposes Kiki");
+    assert_true("paxos-adopt/half-accepted", keys, "promised unused report promised 1.n5 proposes Kiki");
 }
 
 #[test]
 fn a_report_that_arrives_after_the_proposal_is_marked_in_an_exercise() {
-    assert_true("challenge-unbreakable/goal", "3 t → →", "reported Momo promised late report: Kiki");
+    assert_true("challenge-unbreakable/goal", "3 t → →", "reported Momo promised unused report: Kiki");
 }
 
 #[test]
@@ -298,7 +298,7 @@ fn a_promise_is_marked_while_in_flight_and_once_it_is_lost_or_outlived() {
     for (commands, row) in [
         ("request n5 Kiki; deliver n5>n1,n2,n3", "promise sent promise sent promise sent 1.n5"),
         ("deliver n1>n5; drop n2>n5", "promised reply lost promise sent 1.n5"),
-        ("crash n5; restart n5; deliver n3>n5", "promised reply lost promised (late) 1.n5"),
+        ("crash n5; restart n5; deliver n3>n5", "promised reply lost promise unused 1.n5"),
     ] {
         for command in commands.split("; ") {
             press(&mut app, &format!("`:{command}` enter"));

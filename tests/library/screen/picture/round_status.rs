@@ -218,7 +218,7 @@ fn a_proposer_that_has_forgotten_the_decision_waits_for_its_own_ballot() {
 fn only_members_get_an_entry_and_count_as_its_copies() {
     let cluster = "raft nodes=5 option=members=3";
     let app = after(cluster, &format!("{ELECTED}; write n1 x=1; run 100ms"));
-    assert_says(&answer(&app, "not committed entry 1"), "n4 and n5 are not in n1's configuration");
+    assert_says(&answer(&app, "not marked entry 1 committed"), "n4 and n5 are not in n1's configuration");
 
     let mut app = after(cluster, &format!("{ELECTED}; write n1 x=1; deliver n1>n2; kill n1"));
     assert_says(&shown(&mut app), "committed, but no node knows it");

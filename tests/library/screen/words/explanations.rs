@@ -39,12 +39,12 @@ fn an_explanation_never_repeats_a_sentence() {
 fn an_entry_that_an_earlier_leader_committed_is_not_in_doubt() {
     let mut app =
         home_lab("raft", "<elect-leader> <commit-write> x [in the minority] c enter →*5 x [Heal] → →");
-    assert_shows(&mut app, "The entry is already committed, but to know that, n4 must first commit an entry");
+    assert_shows(&mut app, "The entry is already committed, but to know that, n4 must first get an entry");
     press(&mut app, "c enter");
     assert!(screen_reader_lines(&app)[0].starts_with("n4 appends x=3 at index 2."));
 
     // In Figure 8, nobody has committed the entry.
-    assert_shows(&mut home_lab("raft", "N [Figure 8] →*9"), "n5 cannot commit entry 2 yet.");
+    assert_shows(&mut home_lab("raft", "N [Figure 8] →*9"), "n5 cannot mark entry 2 committed yet.");
 }
 
 #[test]
@@ -189,7 +189,8 @@ fn a_leader_marks_an_entry_that_is_already_committed() {
 #[test]
 fn a_new_leader_that_cannot_apply_an_old_entry_says_what_it_must_do_first() {
     let mut app = home_lab("raft", "→*3 c enter → → k →*4");
-    for reason in ["n4mustfirstcommitanentryfromitsownterm", "n4必须先提交一个当前任期的条目"] {
+    for reason in ["n4mustfirstgetanentryfromitsowntermontoamajority", "n4必须先把当前任期的条目复制到多数派"]
+    {
         for size in [(80, 24), (120, 36)] {
             let shown = screen(&mut app, size);
             assert!(shown.replace([' ', '\n'], "").contains(reason), "{shown}");

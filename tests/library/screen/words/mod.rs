@@ -10,6 +10,7 @@ mod hints;
 pub mod narration;
 pub mod next_key;
 mod notices;
+mod one_meaning;
 mod opening;
 mod questions;
 mod stalls;

@@ -8,7 +8,7 @@ use crate::model::{AnyEnvelope, Command, Datum, Log, NodeId, NodeSet};
 use crate::protocol::raft::explain::safety_history::committed_log;
 use crate::protocol::raft::rules::{
     ALREADY_THERE, APPEND_ENTRIES, APPEND_REQUEST, BACK_UP, COMMIT_BY_MAJORITY, COMMIT_OWN_TERM, COVERED,
-    DELETE_CONFLICT, HEARTBEAT, MATCH, NOTHING_NEW, STEP_DOWN,
+    DELETE_CONFLICT, HEARTBEAT, MATCH, MATCH_KNOWN, NOTHING_NEW, STEP_DOWN,
 };
 use crate::protocol::raft::{Raft, Role, raft_record};
 
@@ -27,6 +27,7 @@ pub(super) fn refine(description: &mut StepDescription, before: &Raft, after: &R
     }
     refine_resending(description);
     refine_match(description, before);
+    refine_empty_match(description);
     refine_retry(description, before);
     refine_commit(description, &after.disk.log);
 }
@@ -129,6 +130,15 @@ fn refine_match(description: &mut StepDescription, before: &Raft) {
     } else {
         // A leader that commits its own removal steps down, and has forgotten its count after the step.
         count_copies(confirmation, before);
+    }
+}
+
+/// Says nothing about logs if a reply confirms no entry.
+fn refine_empty_match(description: &mut StepDescription) {
+    if let Some(acknowledgment) = description.action_mut(&MATCH_KNOWN)
+        && acknowledgment.number("known") == 0
+    {
+        acknowledgment.cause = Detail::Omitted;
     }
 }
 

@@ -170,6 +170,7 @@ fn why_follower_waits(raft: &Raft, facts: &Facts) -> Vec<Obstacle> {
         let sentence = in_term("why-not.follows", raft).with("leader", leader);
         return vec![
             Obstacle::TextAtEvent(sentence, EarlierEvent::LastWrite(node, LEADER.whole())),
+            Obstacle::Text(in_term("why-not.timer-reset", raft).with("leader", leader)),
             lasting_refusals(node),
         ];
     }

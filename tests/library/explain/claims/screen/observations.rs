@@ -4,7 +4,7 @@ use super::raw::{accepted, field, is_majority, last_index, part};
 use super::{Check, Claim};
 use crate::screen::course::true_labels::fate_of_promise;
 use synod::model::overview::{Grid, Observation};
-use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet, Request, UiText, labels};
+use synod::model::{AnyEnvelope, Datum, Log, NodeFacts, NodeSet, Request, UiText, labels};
 
 /// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or
 /// `ballot`.
@@ -54,6 +54,10 @@ fn is_unknown(claim: Claim<'_>) -> bool {
     claim.raw.those(|node| node.up && node.knows_committed(claim.number("index"))).is_empty()
 }
 
+fn is_marked(claim: Claim<'_>) -> bool {
+    claim.each(|node| node.up && node.knows_committed(claim.number("index")))
+}
+
 fn entry(name: &str) -> Option<Check> {
     Some(match name {
         "committed" => |claim| is_committed(claim) && is_unknown(claim),
@@ -61,6 +65,14 @@ fn entry(name: &str) -> Option<Check> {
             let has_entry = |node: &NodeFacts| claim.names().contains(node.id);
             !is_committed(claim)
                 && claim.now().nodes.iter().any(|node| is_majority(node, claim.now(), has_entry))
+        },
+        "marked-early" => |claim| is_marked(claim) && !is_committed(claim),
+        "marked-rival" => |claim| {
+            let index = claim.number("index");
+            let is_rival = |log: &Log| claim.each(|node| node.log().unwrap().common_prefix_len(log) < index);
+            let mut earlier = claim.raw.node_states().filter(|node| last_index(node) >= index);
+            is_marked(claim)
+                && earlier.any(|node| is_rival(&node.log().unwrap()) && claim.raw.is_committed(node, index))
         },
         // The tests of fates find a run that commits it.
         "may-commit" => |claim| !is_committed(claim) && is_unknown(claim),

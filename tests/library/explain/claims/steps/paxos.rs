@@ -123,6 +123,9 @@ fn acceptor(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
                 || claim.now().nodes.iter().all(|node| node.field("decided") != Some(claim.value("value")))
         }
         ("learn", "founded") => !is_single || is_chosen(claim, claim.now()),
+        ("learn", "acceptors-only") => {
+            claim.each("names", |node| !claim.has_sent(claim.node("from"), "decide", |it| it.to() == node))
+        }
         ("learn", "unfounded") => !is_single || !is_chosen(claim, claim.now()),
         _ => return None,
     })
