@@ -4,7 +4,7 @@
 
 use super::leadership::Leadership;
 use super::{multi_paxos, passive, raft};
-use crate::model::{AnyEnvelope, Rule};
+use crate::model::{AnyEnvelope, Datum, NodeId, Rule, UiText};
 
 static LEADERSHIPS: [&Leadership; 3] =
     [&raft::explain::LEADERSHIP, &multi_paxos::LEADERSHIP, &passive::LEADERSHIP];
@@ -26,4 +26,9 @@ pub(crate) fn is_timeout_rule(rule: &Rule) -> bool {
 /// Whether a node becomes leader or primary by this rule.
 pub(crate) fn makes_leader(rule: &Rule) -> bool {
     LEADERSHIPS.iter().any(|leadership| leadership.become_leader_rule.name == rule.name)
+}
+
+/// Says that a leader's heartbeats keep its followers from timing out.
+pub(crate) fn timer_reset(leader: NodeId, followers: Datum) -> UiText {
+    UiText::plain("why-not.timer-reset").with("node", followers).with("leader", leader)
 }

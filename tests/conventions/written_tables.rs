@@ -21,6 +21,7 @@ pub const WRITTEN: &[&str] = &[
     "lab",
     "lanes",
     "trail",
+    "undrawn",
     "notice",
     "menu",
     "mission",

@@ -9,6 +9,7 @@ use super::inquiry::Inquiry;
 use super::{StateLocation, WhyAnswer, health};
 use crate::explain::step::StepDescription;
 use crate::model::{Event, MessageId, UiText};
+use crate::protocol::leaders;
 use crate::sim::history::History;
 use crate::sim::script::{MessageSelector, ScriptCommand};
 
@@ -39,7 +40,7 @@ impl Inquiry<'_, '_> {
     fn explain_reset_timer(&self, event: &Event) -> Option<WhyAnswer> {
         let Event::Timeout(node, ..) = *event else { return None };
         let leader = health::heard_leader(self.facts.node(node)?, self.facts)?;
-        Some(WhyAnswer::new(UiText::plain("why-not.timer-reset").with("node", node).with("leader", leader)))
+        Some(WhyAnswer::new(leaders::timer_reset(leader, node.into())))
     }
 
     /// The fate of the newest message that fits the address in a command.

@@ -12,6 +12,7 @@ use crate::model::overview::{OverviewInput, WaitingFor};
 use crate::model::why_not::TrialStart;
 use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use crate::protocol::classify::elects_by_ballot;
+use crate::protocol::leaders::timer_reset;
 
 impl Survey<'_> {
     /// Why there is no leader: a summary, and then what each candidate lacks. Without candidates, the answer continues
@@ -79,8 +80,8 @@ impl Survey<'_> {
         };
         let followers: NodeSet = facts.nodes.iter().filter(is_unheard).map(|node| node.id).collect();
 
-        let text = UiText::plain("question.no-election").with("node", followers).with("leader", leader.id);
-        let answer = text.clone().reworded("why-not.timer-reset");
+        let text = UiText::plain("question.no-election").with("node", followers);
+        let answer = timer_reset(leader.id, followers.into());
         (!followers.is_empty()).then(|| Question::new(text, Part::Sentence(answer)))
     }
 

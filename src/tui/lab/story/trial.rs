@@ -7,7 +7,6 @@ use crate::session::{CommandError, situations};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::home::SEED;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::LabAction;
 
 /// A run that begins like the story of a featured bug, but has none of its moves.
 #[derive(Debug)]
@@ -15,18 +14,8 @@ pub(crate) struct Trial {
     setup: Setup,
     /// The guarantee that the story violates.
     guarantee: Option<&'static str>,
-    /// What the story does to nodes.
-    pub actions: Vec<LabAction>,
-}
-
-/// The action that causes an event at a running node.
-fn action_of(event: &Event) -> Option<LabAction> {
-    match event {
-        Event::Timeout(..) => Some(LabAction::TimeOut),
-        Event::Request(..) => Some(LabAction::Request),
-        Event::Crash(_) => Some(LabAction::Crash),
-        _ => None,
-    }
+    /// The events of the story.
+    pub events: Vec<Event>,
 }
 
 impl Lab {
@@ -66,7 +55,7 @@ impl Lab {
     fn begin_trial(&mut self, featured: FeaturedBug) -> Result<(), CommandError> {
         let (story, subject) = featured.run()?;
         let history = story.history();
-        let actions = history.moments_to(history.cursor()).filter_map(|moment| action_of(&moment.event));
+        let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
 
         // Its own seed tells the trial from the story, which may replace it while it has no steps.
         let mut setup = story.setup().clone();
@@ -75,7 +64,7 @@ impl Lab {
 
         let setup = self.session.setup().clone();
         self.stories.trials.retain(|earlier| earlier.setup != setup);
-        self.stories.trials.push(Trial { setup, guarantee: subject.guarantee, actions: actions.collect() });
+        self.stories.trials.push(Trial { setup, guarantee: subject.guarantee, events: events.collect() });
         Ok(())
     }
 
