@@ -437,7 +437,7 @@ impl History {
     }
 
     /// The index of the branch with this name.
-    fn find_branch(&self, name: &str) -> Option<usize> {
+    pub(crate) fn find_branch(&self, name: &str) -> Option<usize> {
         self.branch_indexes.get(name).copied()
     }
 
