@@ -189,9 +189,14 @@ fn a_long_log_is_described_by_its_end_even_on_a_node_that_lags() {
 
 /// The page of a script, and its English slides.
 fn slides_of(script: &str) -> (String, Vec<String>) {
+    steps_of(script, &["page", "s"])
+}
+
+/// The same for a command that names the script `s`.
+fn steps_of(script: &str, command: &[&str]) -> (String, Vec<String>) {
     let place = Place::new();
     place.write("s", script);
-    let page = place.synod(&["page", "s"]).good();
+    let page = place.synod(command).good();
     let (english, _) = page.split_once("</article>").unwrap();
     let slides = english.split("<div class=\"step\"").skip(1).map(String::from).collect();
     (page, slides)
@@ -221,6 +226,61 @@ fn a_slide_shows_the_promises_and_keeps_its_caption_until_the_next() {
     let [before, after] = [1, 2].map(|index| picture(&page, &slides[index]));
     assert!(!before.contains("promised 1.n1") && after.contains("promised 1.n1"), "{after}");
     assert!(!after.contains("[n1]"), "nothing is selected: {after}");
+}
+
+#[test]
+fn a_handout_gives_each_caption_one_picture_and_all_its_commands() {
+    let script = "cluster paxos\n# One.\npropose n1 tea\ndeliver n1>n2 prepare\nkill n3\n# Two.\nkill n1\n";
+    let (page, steps) = steps_of(script, &["page", "s", "--handout"]);
+    assert!(steps.len() == 3 && steps.concat().matches("One.").count() == 1, "{steps:?}");
+
+    let texts = ["One.", "propose n1 tea", "deliver n1&gt;n2 prepare", "kill n3", "n3 crashes"];
+    let positions = texts.map(|text| steps[1].find(text).unwrap_or_else(|| panic!("{text}: {}", steps[1])));
+    assert!(positions.is_sorted(), "{}", steps[1]);
+    assert!(picture(&page, &steps[1]).contains("promised 1.n1"));
+}
+
+#[test]
+fn a_page_has_what_show_prints_in_each_language() {
+    let start = "cluster paxos\ngiven n1 1:<b>; n2 1:<b>\n";
+    for view in ["show outcomes", "# Why?\nshow logs"] {
+        let place = Place::new();
+        place.write("s", format!("{start}{view}\n"));
+        let page = words(&place.synod(&["page", "s", "--handout"]).good());
+
+        for language in ["en", "zh"] {
+            let mut play = place.bare();
+            play.args(["--lang", language, "play", "-q", "s"]);
+            let printed = crate::common::program::run_to_end(play, "").good();
+            let last_line = printed.lines().rfind(|line| line.contains("<b>")).unwrap();
+            assert!(page.contains(&last_line.replace("<b>", "&lt;b&gt;")), "{last_line}");
+        }
+    }
+    assert!(slides_of(&format!("{start}show logs\n")).1[0].contains("<pre"));
+
+    let place = Place::new();
+    place.write("s", "cluster raft\nshow lgos\n");
+    assert!(place.synod(&["page", "s"]).refused().contains("s:2:6"));
+}
+
+#[test]
+fn a_handout_promises_a_solution_only_if_its_answers_have_the_commands() {
+    const PROMISE: &str = "One solution is in the answers";
+    let handout = |lesson: &str| {
+        let place = Place::new();
+        place.write("mission.toml", lesson);
+        place.synod(&["page", "mission.toml", "--handout"]).good()
+    };
+
+    let mission = include_str!("../fixtures/mission.toml");
+    let page = handout(mission);
+    let (paper, answers) = page.split_once("class=\"key\"").unwrap();
+    assert!(paper.contains(PROMISE) && !paper.contains("kill n3"));
+    assert!(["timeout n1", "settle", "kill n3", "kill n2"].iter().all(|command| answers.contains(command)));
+
+    let (unsolved, _) = mission.split_once("[[task.beat]]").unwrap();
+    let page = handout(&format!("{unsolved}[[task]]\nid = 'last'\ntext.en = 'The next task.'\n"));
+    assert!(!page.contains(PROMISE) && page.contains("The next task."));
 }
 
 #[test]

@@ -8,6 +8,7 @@ mod given_lines;
 mod given_logs;
 mod guarantees;
 mod isolate;
+mod notations;
 mod runs;
 mod screen_words;
 mod separate_roles;

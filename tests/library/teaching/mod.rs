@@ -12,6 +12,7 @@ mod figure_8;
 mod fixed_words;
 mod glossary;
 mod index;
+mod invalid_values;
 mod limits;
 mod minutes;
 pub mod missions;

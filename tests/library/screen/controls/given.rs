@@ -158,10 +158,23 @@ fn a_resumed_run_has_the_state_that_was_filled_in_afresh() {
         &["given n1 1,3", "given n2 1,3,3", "given n3 1,2"],
         &["given n1 1 term=1 vote=n2; n2 1; n3 1"],
         &["given n1 1,1 vote=n1", "given n2 - vote=n1", "given n3 1,1 vote=n1"],
+        &["given n1 1,2; n2 1 leader; n3 1,2"],
     ] {
         assert_eq!(assert_resumes(stored, lines).given_contradiction(), None, "{lines:?}");
     }
     assert_resumes("cluster paxos format=5", &["given A1: (4, fig), A2: ⊥, A3: (6, lime)"]);
+}
+
+#[test]
+fn a_resumed_run_has_the_promises_and_links_that_were_typed() {
+    let lines = ["given A1: (5, ⊥)", "given n2 [4, tea], n3 (5, none)", "cut n2,n3>n1", "heal n1-n2,n3", "u"];
+    let saved = assert_resumes("cluster paxos format=5", &lines).script();
+    assert!(saved.contains("n1 promised=5\n") && saved.contains("n3 promised=5\n"), "{saved}");
+    assert!(saved.contains("cut n2>n1\ncut n3>n1\n"), "{saved}");
+
+    // What the earlier part of a journal has set keeps its meaning.
+    let saved = assert_resumes("cluster paxos format=5\ngiven A1: (5, ⊥)", &["given A2: (5, ⊥)"]).script();
+    assert!(saved.contains("n1 accepted=5:⊥\n") && saved.contains("n2 promised=5\n"), "{saved}");
 }
 
 /// Release 0.16 wrote each journal, and saved the run beside it in the same session. Never regenerate them.
