@@ -77,7 +77,7 @@ fn write_page(
         let mut sheet = if source.to_ascii_lowercase().ends_with(".toml") || is_built_in_lesson(source) {
             lesson::sheet(source, &mut renderer, arguments.handout, with_detail)?
         } else {
-            run::sheet(source, &mut renderer, catalog)?
+            run::sheet(source, &mut renderer, arguments.handout, catalog)?
         };
         if sources.len() > 1 {
             sheet.number = Some(number);

@@ -64,7 +64,7 @@ pub fn sheet(
 
         let has_advanced = match position.page {
             Page::End => false,
-            Page::Exercise => runner.show_solution(),
+            Page::Exercise => runner.show_solution() || go_to_next_task(&mut runner),
             // A question needs no answer: all options are printed, and the lesson continues alike after each.
             _ => runner.skip().is_ok(),
         };
@@ -72,6 +72,13 @@ pub fn sheet(
             return Ok(sheet);
         }
     }
+}
+
+/// Leaves a task that has no solution. Returns false if it is the last.
+fn go_to_next_task(runner: &mut Runner) -> bool {
+    let position = runner.position();
+    runner.go_to(position.task + 1);
+    runner.position().task > position.task
 }
 
 /// A sheet with the lesson's title in each of its languages.
@@ -111,7 +118,7 @@ fn add_solution(sheet: &mut Sheet, runner: &mut Runner) {
     sheet.add_solution(|catalog| {
         runner.language = catalog.language;
         let title = if is_last_page { catalog.get("exam.title").into() } else { task_title(runner, catalog) };
-        Solution { title, text: page_text(runner, &StepInfo::default()) }
+        Solution { title, text: page_text(runner, &StepInfo { is_handout: true, ..StepInfo::default() }) }
     });
 }
 

@@ -39,7 +39,9 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
     let page = runner.position().page;
 
     // The template puts the command back between these pieces, formatted as code.
-    let key = if info.is_handout {
+    let key = if runner.task().beats.is_empty() {
+        "page.turn-without-solution"
+    } else if info.is_handout {
         "page.turn-on-paper"
     } else if info.is_playable {
         "page.own"
@@ -73,6 +75,18 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
         proof => Serde(runner.proof()),
         hints => Serde(runner.every_hint()),
         way => Serde(around_command),
+        lines => if info.is_handout { solution_commands(runner) } else { Vec::new() },
+    }
+}
+
+/// The commands of the current page, if it shows a part of a solution. A handout has no picture of them.
+fn solution_commands(runner: &Runner) -> Vec<String> {
+    let task = runner.task();
+    match runner.position().page {
+        Page::Animation(beat) if task.kind == TaskKind::Act => {
+            task.beats[beat].commands.iter().map(|command| command.source.get_ref().clone()).collect()
+        }
+        _ => Vec::new(),
     }
 }
 

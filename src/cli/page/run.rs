@@ -1,5 +1,6 @@
 //! A script as slides, one for each command with an effect. A slide has the latest comment as its caption, the command,
-//! and what happened. Single events without a caption, such as those of a saved run, get one slide for each phase.
+//! and what happened. Single events without a caption, such as those of a saved run, get one slide for each phase. In a
+//! handout, the slides of one caption become a single step, with the picture of the last.
 //!
 //! The script may also be a trace of another Raft implementation, of which only the steps around its first mistake are
 //! shown.
@@ -18,7 +19,7 @@ use crate::session::{CommandError, Session, describe};
 use crate::sim::Step;
 use crate::sim::history::MomentId;
 use crate::sim::history::timeline::Timeline;
-use crate::sim::script::ScriptCommand;
+use crate::sim::script::{LocatedText, ScriptCommand};
 use crate::tui::lab::playback::transition::EarlierView;
 use crate::tui::lab::{Lab, captions, picture::slide};
 use crate::util::text_layout::width;
@@ -41,7 +42,10 @@ const MAX_TITLE_COLUMNS: usize = 50;
 struct Slide {
     /// The paragraphs of the caption.
     remarks: Vec<String>,
+    /// Whether the caption is still that of the previous slide.
+    continues_caption: bool,
     lines: Vec<String>,
+    views: Vec<View>,
     /// The descriptions of the events that the lines caused.
     steps: Vec<StepDescription>,
     /// What the lab says about those events together.
@@ -53,11 +57,18 @@ struct Slide {
     pictures: BTreeMap<Language, PictureMarkup>,
 }
 
+/// A `show` command, and what it prints in each language.
+struct View {
+    line: String,
+    printed: BTreeMap<Language, String>,
+}
+
 /// Runs commands in a lab, and collects the slides.
 struct Deck<'a> {
     lab: Lab,
     renderer: &'a mut DiagramRenderer,
     languages: Vec<Language>,
+    is_handout: bool,
     /// The trace, if the script is one.
     recording: Option<Arc<Recording>>,
     slides: Vec<Slide>,
@@ -72,6 +83,7 @@ struct Deck<'a> {
 pub fn sheet(
     script: &str,
     renderer: &mut DiagramRenderer,
+    is_handout: bool,
     catalog: &MessageCatalog,
 ) -> Result<Sheet, Failure> {
     let with_detail = catalog.language.is_detailed();
@@ -95,6 +107,7 @@ pub fn sheet(
         lab: slide::open(session),
         renderer,
         languages: Language::all().map(|language| language.with_detail(with_detail)).collect(),
+        is_handout,
         recording,
         slides: Vec::new(),
         caption: Vec::new(),
@@ -151,6 +164,9 @@ impl Deck<'_> {
             return Ok(());
         }
         self.add_phases()?;
+        if let ScriptCommand::Show(request) = &command {
+            return self.show(line, request.as_ref(), remarks);
+        }
 
         let (from, earlier_run) = self.lab.origin();
         let earlier = self.lab.view_before_key();
@@ -159,6 +175,7 @@ impl Deck<'_> {
         slide::refresh(&mut self.lab, if run == earlier_run { count as usize } else { 0 });
         let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
 
+        let continues_caption = has_caption && remarks.is_empty();
         if !remarks.is_empty() {
             self.caption = remarks;
         } else if (from, earlier_run) == (to, run)
@@ -170,15 +187,45 @@ impl Deck<'_> {
 
         // Without a title, the empty cluster that `given` has replaced is not worth a slide.
         if run != earlier_run {
-            self.slides
-                .pop_if(|slide| slide.remarks.is_empty() && slide.lines.is_empty() && slide.steps.is_empty());
+            self.slides.pop_if(|slide| slide.is_blank());
         }
 
         let is_back = run == earlier_run && !self.lab.session.history().is_ancestor(from, to);
         let steps = self.last_descriptions(count as usize);
         let explanation = if run == earlier_run && count > 0 { self.explain(earlier) } else { None };
         let remarks = self.caption.clone();
-        self.add(Slide { remarks, lines, steps, explanation, is_back, ..Slide::default() });
+        self.add(Slide {
+            remarks,
+            continues_caption,
+            lines,
+            steps,
+            explanation,
+            is_back,
+            ..Slide::default()
+        });
+        Ok(())
+    }
+
+    /// Adds what a `show` command prints to the last slide, or to a new one if the command has a caption of its own.
+    fn show(
+        &mut self,
+        line: String,
+        request: Option<&LocatedText>,
+        remarks: Vec<String>,
+    ) -> Result<(), CommandError> {
+        let mut printed = BTreeMap::new();
+        for &language in &self.languages {
+            printed.insert(language, self.lab.session.show(request, language.catalog())?);
+        }
+
+        if !remarks.is_empty() {
+            self.caption.clone_from(&remarks);
+            slide::refresh(&mut self.lab, 0);
+            self.add(Slide { remarks, ..Slide::default() });
+        }
+        if let Some(slide) = self.slides.last_mut() {
+            slide.views.push(View { line, printed });
+        }
         Ok(())
     }
 
@@ -226,6 +273,7 @@ impl Deck<'_> {
 
     fn is_animated(&self, moment: MomentId) -> bool {
         match &self.recording {
+            _ if self.is_handout => false,
             Some(recording) => focus_step(recording) == moment as u64,
             None => self.slides.len() <= MAX_ANIMATIONS,
         }
@@ -248,15 +296,19 @@ impl Deck<'_> {
             Sheet::new(self.languages, |_| Heading { title: title.into(), subtitle: String::new() });
         let session = &self.lab.session;
 
-        for mut slide in self.slides {
-            let (moment, run) = slide.origin;
+        for slides in self.slides.chunk_by(|_, next| self.is_handout && next.continues_caption) {
+            let Some(last) = slides.last() else { continue };
+            let (moment, run) = last.origin;
             // The map has the branches of the last run. Earlier runs lead up to its start.
             let mapped_moment = if run == session.run_generation() { moment } else { 0 };
 
             sheet.begin_section(|catalog| catalog.fill("page.moment", &[("moment", moment.into())]));
-            sheet.add_step(sheet.next_position(mapped_moment, session.history()), |catalog| StepContent {
-                text: slide.text(catalog),
-                picture: slide.pictures.remove(&catalog.language).unwrap_or_default(),
+            sheet.add_step(sheet.next_position(mapped_moment, session.history()), |catalog| {
+                let passages: Vec<Value> = slides.iter().map(|slide| slide.text(catalog)).collect();
+                StepContent {
+                    text: context! { remarks => last.remarks.clone(), passages },
+                    picture: last.pictures.get(&catalog.language).cloned().unwrap_or_default(),
+                }
             });
         }
         sheet
@@ -264,7 +316,12 @@ impl Deck<'_> {
 }
 
 impl Slide {
-    /// The values for the template. Several events are summed up, and listed only on request.
+    /// Whether it has nothing but its picture.
+    fn is_blank(&self) -> bool {
+        self.remarks.is_empty() && self.lines.is_empty() && self.views.is_empty() && self.steps.is_empty()
+    }
+
+    /// The template's values for the text below the caption. Several events are summed up, and listed only on request.
     fn text(&self, catalog: &'static MessageCatalog) -> Value {
         let mut events: Vec<String> = self.steps.iter().map(|step| step.paragraph(catalog)).collect();
         let only_event = if events.len() == 1 { events.pop() } else { None };
@@ -275,7 +332,12 @@ impl Slide {
         let violations = self.steps.iter().flat_map(|description| &description.step.violations);
         let broken: Vec<String> =
             violations.map(|violation| describe::violation(violation, catalog)).collect();
-        context! { is_back => self.is_back, remarks => self.remarks.clone(), lines => self.lines.clone(), summary, broken, all_events, events }
+
+        let mut views = Vec::new();
+        for View { line, printed } in &self.views {
+            views.push(context! { line, printed => printed[&catalog.language].trim_end() });
+        }
+        context! { is_back => self.is_back, lines => self.lines.clone(), summary, broken, all_events, events, views }
     }
 
     /// The explanation without a violation, which has a paragraph of its own.
