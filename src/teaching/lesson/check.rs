@@ -82,6 +82,7 @@ pub fn check_file(bytes: &[u8], threads: usize) -> (Option<Arc<Lesson>>, CheckRe
 pub fn check(lesson: &Arc<Lesson>, threads: usize) -> CheckReport {
     let literals = Literals::of(lesson);
     let mut checker = Checker { lesson, threads, literals, faults: Vec::new(), searches: Vec::new() };
+    let unknown_strings = unknown_strings(&checker);
     check_misconceptions(&mut checker);
     check_expressions(&mut checker);
 
@@ -101,6 +102,9 @@ pub fn check(lesson: &Arc<Lesson>, threads: usize) -> CheckReport {
     }
 
     let Checker { faults: mut problems, searches, .. } = checker;
+    leave_out_invalid_tasks(&mut problems, lesson, &unknown_strings);
+    problems.extend(unknown_strings);
+
     // If parts of the file failed to parse, do not also report them as missing or unknown.
     let has_parsed_fully = lesson.is_valid;
     if !has_parsed_fully {
@@ -108,6 +112,22 @@ pub fn check(lesson: &Arc<Lesson>, threads: usize) -> CheckReport {
     }
     problems.sort_by_key(LessonProblem::position);
     CheckReport { problems, searches }
+}
+
+/// Removes the errors in each task that has an invalid expression, because that task was not played as it is meant.
+fn leave_out_invalid_tasks(
+    problems: &mut Vec<LessonProblem>,
+    lesson: &Lesson,
+    unknown_strings: &[LessonProblem],
+) {
+    let mut invalid_lines = lesson.invalid_expressions.clone();
+    invalid_lines.extend(unknown_strings.iter().map(|problem| problem.line));
+
+    for task in &lesson.task_lines {
+        if invalid_lines.iter().any(|line| task.contains(line)) {
+            problems.retain(|problem| !task.contains(&problem.line));
+        }
+    }
 }
 
 /// Whether an error may be caused by an expression or text that failed to parse.
@@ -185,15 +205,21 @@ fn check_misconceptions(checker: &mut Checker<'_>) {
     }
 }
 
-/// Finds the mistakes in expressions that show without playing the lesson.
+/// The errors about expressions with a string that no fact can equal.
+fn unknown_strings(checker: &Checker<'_>) -> Vec<LessonProblem> {
+    let problems = expressions(checker.lesson).into_iter().filter_map(|expr| {
+        let error = checker.literals.unknown_string(&expr.compiled)?;
+        Some(checker.lesson.file.problem_inside(&expr.source, 0, error))
+    });
+    problems.take(MAX_PROBLEMS).collect()
+}
+
+/// Finds the other mistakes in expressions that show without playing the lesson.
 fn check_expressions(checker: &mut Checker<'_>) {
     let lesson = checker.lesson;
     for expr in expressions(lesson) {
         let compiled = &expr.compiled;
         let source = &expr.source;
-        if let Some(error) = checker.literals.unknown_string(compiled) {
-            checker.report_inside(source, 0, error);
-        }
         if !depends_on_run(compiled) {
             checker.report_inside(source, 0, Diagnostic::from_key("check.asks-nothing"));
         }

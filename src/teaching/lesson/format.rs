@@ -21,6 +21,7 @@ use crate::i18n::Language;
 use crate::model::Facts;
 use crate::search::Bounds;
 use serde::Deserialize;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use strum::{IntoStaticStr, VariantArray};
 use toml::Spanned;
@@ -87,6 +88,10 @@ pub struct Lesson {
     pub file: Arc<LessonFile>,
     /// Whether all values in the file were valid.
     pub is_valid: bool,
+    /// The lines of each task in the file.
+    pub(super) task_lines: Vec<RangeInclusive<usize>>,
+    /// The line of each expression that was left out because it is invalid.
+    pub(super) invalid_expressions: Vec<usize>,
 }
 
 /// The difficulty of a lesson.

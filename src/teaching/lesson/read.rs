@@ -21,6 +21,7 @@ use crate::sim::parse::Grammar;
 use crate::util::text;
 use fields::{FieldProblems, Fields, MAX_PROBLEMS, SpannedText};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use strum::VariantArray;
 use toml::Spanned;
@@ -128,6 +129,10 @@ struct LessonReader {
     malformed: Vec<LessonProblem>,
     /// The errors about fields that the format does not have.
     unknown: Vec<LessonProblem>,
+    /// See [`Lesson::task_lines`].
+    task_lines: Vec<RangeInclusive<usize>>,
+    /// See [`Lesson::invalid_expressions`].
+    invalid_expressions: Vec<usize>,
 }
 
 impl LessonReader {
@@ -162,6 +167,8 @@ impl LessonReader {
             problems: Vec::new(),
             malformed: Vec::new(),
             unknown: Vec::new(),
+            task_lines: Vec::new(),
+            invalid_expressions: Vec::new(),
         })
     }
 
@@ -212,6 +219,7 @@ impl LessonReader {
             .map(|table| self.read_table(table, |reader, exam| reader.read_exam(exam, &task_ids)));
 
         if let Some(table) = fields.table("goal") {
+            self.task_lines.push(table.lines());
             match self.read_table(table, LessonReader::read_goal) {
                 Some(goal) => tasks.push(goal),
                 None => self.is_unplayable = true,
@@ -252,6 +260,8 @@ impl LessonReader {
             picture,
             file: self.file.clone(),
             is_valid: self.problems.is_empty(),
+            task_lines: self.task_lines.clone(),
+            invalid_expressions: self.invalid_expressions.clone(),
             // Return early only here, after all fields have been read.
             chapter: chapter?,
             level: level?,
@@ -261,6 +271,7 @@ impl LessonReader {
     /// Parses the `[[task]]` tables.
     fn read_tasks(&mut self, fields: &mut Fields<'_>) -> Vec<Task> {
         let tables = self.within_limit(fields.tables("task"), TASKS);
+        self.task_lines.extend(tables.iter().map(Fields::lines));
         let tasks = self.read_tables(tables, LessonReader::read_task);
         self.check_unique(tasks.iter().map(|task| &task.id));
         self.check_unique(tasks.iter().flat_map(Task::measures).map(|measure| &measure.id));

@@ -8,7 +8,7 @@ use crate::teaching::lesson::file::{LessonFile, LessonProblem};
 use crate::util::text;
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 use toml::Spanned;
 use toml::de::{DeString, DeTable, DeValue, ValueDeserializer};
 
@@ -18,6 +18,9 @@ const SCHEMA: i64 = 2;
 pub(super) const MAX_PROBLEMS: usize = 100;
 /// The most TOML values in one file.
 const MAX_VALUES: usize = 30_000;
+
+/// What serde's errors call a whole number.
+const INTEGER_TYPES: [&str; 10] = ["u8", "u16", "u32", "u64", "usize", "i8", "i16", "i32", "i64", "isize"];
 
 /// A string with its span in the file.
 pub(super) type SpannedText = Spanned<String>;
@@ -68,12 +71,19 @@ impl<'a> Fields<'a> {
         Fields { file, offset, remaining, known_names: Vec::new(), problems: Vec::new() }
     }
 
+    /// The lines of the table and of those inside it, before any field is taken.
+    pub fn lines(&self) -> RangeInclusive<usize> {
+        let end = self.remaining.values().map(end_of).max().unwrap_or(self.offset);
+        let [(first, _), (last, _)] = [self.offset, end].map(|offset| self.file.position(offset));
+        first..=last
+    }
+
     /// Takes a field, or returns the default if it is missing or has the wrong type.
     pub fn optional<T: Deserialize<'a> + Default>(&mut self, name: &'static str) -> T {
         self.known_names.push(name);
         let Some(value) = self.remaining.remove(name) else { return T::default() };
         T::deserialize(ValueDeserializer::from(value)).unwrap_or_else(|error| {
-            self.problems.push(syntax_problem(self.file, &error));
+            self.problems.push(type_problem(self.file, &error));
             T::default()
         })
     }
@@ -124,7 +134,7 @@ impl<'a> Fields<'a> {
         let offset = value.span().start;
         match value.into_inner() {
             DeValue::Array(list) => list.into_iter().filter_map(|value| self.nested_table(value)).collect(),
-            other => self.type_error(offset, &other, "a list of tables"),
+            _ => self.type_error(offset, "lesson.expected-tables"),
         }
     }
 
@@ -132,15 +142,13 @@ impl<'a> Fields<'a> {
         let offset = value.span().start;
         match value.into_inner() {
             DeValue::Table(remaining) => Some(Fields::new(self.file, offset, remaining)),
-            other => self.type_error(offset, &other, "a table"),
+            _ => self.type_error(offset, "lesson.expected-table"),
         }
     }
 
     /// Reports a value of the wrong type, and returns the default in its place.
-    fn type_error<T: Default>(&mut self, offset: usize, value: &DeValue<'_>, expected: &str) -> T {
-        let detail = format!("invalid type: {}, expected {expected}", value.type_str());
-        self.problems
-            .push(self.file.problem_at(offset, Diagnostic::from_key("lesson.shape").with("detail", detail)));
+    fn type_error<T: Default>(&mut self, offset: usize, key: &'static str) -> T {
+        self.problems.push(self.file.problem_at(offset, Diagnostic::from_key(key)));
         T::default()
     }
 
@@ -155,6 +163,16 @@ impl<'a> Fields<'a> {
         }
         FieldProblems { malformed: self.problems, unknown }
     }
+}
+
+/// The byte offset at which a value ends. The span of a table has only its heading.
+fn end_of(value: &Spanned<DeValue<'_>>) -> usize {
+    let end_of_items = match value.get_ref() {
+        DeValue::Table(table) => table.values().map(end_of).max(),
+        DeValue::Array(items) => items.iter().map(end_of).max(),
+        _ => None,
+    };
+    value.span().end.max(end_of_items.unwrap_or(0))
 }
 
 /// Rejects a file with unsafe characters or too many values, before it is parsed.
@@ -233,7 +251,26 @@ fn unsafe_char_error(ch: char) -> Diagnostic {
     Diagnostic::from_key("lesson.letter").with("word", ch.escape_unicode().to_string())
 }
 
-/// Locates an error of the TOML parser, and rewords two common mistakes.
+/// Locates the error about a value of the wrong type, and says what is expected in the terms of TOML and not of Rust.
+fn type_problem(file: &LessonFile, error: &toml::de::Error) -> LessonProblem {
+    let span = error.span().unwrap_or_default();
+    let typed = file.text().get(span.clone()).unwrap_or_default();
+    let has_only_digits = typed.chars().all(|ch| ch.is_ascii_digit() || ch == '_');
+
+    let key = match error.message().rsplit_once(", expected ") {
+        Some(("invalid type: sequence", "a string")) => "lesson.list-for-text",
+        Some((_, "a string")) => "lesson.expected-string",
+        Some((_, "a boolean")) => "lesson.expected-flag",
+        Some((_, "a sequence")) => "lesson.expected-list",
+        Some((_, "a map")) => "lesson.expected-table",
+        Some((_, expected)) if INTEGER_TYPES.contains(&expected) && has_only_digits => "lesson.large-number",
+        Some((_, expected)) if INTEGER_TYPES.contains(&expected) => "lesson.expected-number",
+        _ => return syntax_problem(file, error),
+    };
+    file.problem_at(span.start, Diagnostic::from_key(key))
+}
+
+/// Locates an error of the TOML parser, and rewords a common mistake.
 fn syntax_problem(file: &LessonFile, error: &toml::de::Error) -> LessonProblem {
     let message = error.message();
     let offset = error.span().map_or(0, |span| span.start);
@@ -243,8 +280,6 @@ fn syntax_problem(file: &LessonFile, error: &toml::de::Error) -> LessonProblem {
     let error = if let Some(ch) = stray {
         let code = format!("U+{:04X}", u32::from(ch));
         Diagnostic::about_word("lesson.stray", &ch.to_string()).with("code", code)
-    } else if message.starts_with("invalid type: sequence, expected a string") {
-        Diagnostic::from_key("lesson.list-for-text")
     } else {
         Diagnostic::from_key("lesson.shape").with("detail", text::join(message.split_whitespace(), " "))
     };

@@ -27,12 +27,16 @@ impl LessonReader {
             self.report(&task.id, UiText::plain("mission.exercise-keys"));
         }
 
+        let has_all_goals = parsed_goals.iter().all(Option::is_some);
         let (conditions, goals): (_, Vec<MissionGoal>) = parsed_goals.into_iter().flatten().unzip();
         task.expect = conditions;
 
         let has_any_order: bool = fields.optional("any_order");
         let second_ending = goals.iter().position(|goal| goal.keeps_earlier);
-        if has_any_order && second_ending.is_none_or(|goal| goal == 0 || goal + 1 < goals.len()) {
+        if has_any_order
+            && has_all_goals
+            && second_ending.is_none_or(|goal| goal == 0 || goal + 1 < goals.len())
+        {
             self.report(&task.id, UiText::plain("mission.no-second-ending"));
         }
         Arc::new(Mission { title, goals, is_replayed: fields.optional("replay"), is_chained, has_any_order })

@@ -126,6 +126,10 @@ impl LessonReader {
         }
 
         let result = compile(source.get_ref(), self.grammar.profile, self.grammar.nodes);
+        if result.is_err() {
+            let (line, _) = self.file.position(source.span().start);
+            self.invalid_expressions.push(line);
+        }
         let compiled = self.ok_or_recover(&source, result)?;
         Some(SpannedExpr { compiled, source })
     }
