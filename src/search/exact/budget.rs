@@ -1,6 +1,6 @@
 //! The work that one command may spend on checking a given state.
 //!
-//! A check may search many slots, and a refusal tries variants of the state to find what is to blame. All of these
+//! A check may search many slots, and a refusal checks a variant of the state to find what is to blame. All of these
 //! searches share one budget. It counts work and not time, so that a verdict is the same on every machine.
 
 /// In an optimized build, this much work takes about half a second.
@@ -18,6 +18,11 @@ pub(super) struct Exhausted;
 impl Budget {
     pub fn full() -> Budget {
         Budget { units: UNITS }
+    }
+
+    /// A budget for only those checks that need no search.
+    pub fn empty() -> Budget {
+        Budget { units: 0 }
     }
 
     pub(super) fn units(self) -> usize {

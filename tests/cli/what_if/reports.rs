@@ -126,7 +126,8 @@ fn clients_retry_only_if_serials_is_set() {
 fn an_impossible_state_names_the_nodes_that_were_taken_as_empty() {
     let said = |script: &str| Place::new().play(script, &["--quiet"]).good();
     let single = said("cluster multi-paxos nodes=3\ngiven n1 1.1:a,-,2.1:b chosen=1\n");
-    assert_in_order(&single, &["cannot occur", "does not name n2 and n3"]);
+    assert_in_order(&single, &["has a contradiction", "does not name n2 and n3"]);
+    assert!(!single.contains("cannot occur"), "{single}");
 
     // No state of n3 would help here.
     let clash = said("cluster paxos nodes=3\ngiven n1 1.1:a; n2 1.1:b\n");

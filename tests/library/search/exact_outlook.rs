@@ -163,9 +163,9 @@ fn a_state_that_cannot_occur_is_explained_and_still_runs() {
         ("raft", "n1 1:a;n2 1:b", "term 1 at index 1, but their logs differ at index 1"),
         ("raft", "n1 1;n2 2;n3 3", "term 3 cannot have won its election: at least 2 nodes"),
         ("raft", "n1 1,4 leader;n2 1 term=1;n3 1 term=1", "The leader of term 4 needed 2 votes"),
-        ("raft", "n1 1 leader;n2 1,1", "n2 has an entry of term 1 that n1"),
-        ("raft", "n1 1,1 leader match_index=n2:2;n2 1", "match only up to index 1"),
-        ("raft", "n1 1,1 commit=2;n2 1", "n1 has marked entry 2 committed, but n2 can still win"),
+        ("raft", "n1 1 term=1 leader;n2 1,1", "n2 has an entry of term 1 that n1"),
+        ("raft", "n1 1,1 term=1 leader match_index=n2:2;n2 1 term=1", "match only up to index 1"),
+        ("raft", "n1 1,1 commit=2;n2 1;n3", "n1 has marked entry 2 committed, but n2 can still win"),
         (
             "paxos",
             "n1 1.1:red;n2 1.1:red;n3 2.3:blue",

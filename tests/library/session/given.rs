@@ -211,7 +211,7 @@ fn every_given_state_gets_a_verdict_with_its_real_reason() {
         ("multi-paxos", "n1 1.1:a chosen=1; n2 2.2:a", "Whether all can occur together was not checked"),
         ("raft", "n1 1,1; n2 1", "# One run"),
         ("raft", "n1 2,2 term=4; n2 2,2 term=4; n3 4 term=4", "n1 and n2 had more up-to-date entries"),
-        ("raft", "n1 2,2,2; n2 2,2,2; n3 2,4 leader", "n1 and n2 had more up-to-date entries"),
+        ("raft", "n1 2,2,2; n2 2,2,2; n3 2,4 leader", "Term 5: n1 "),
         ("raft", "n1 1,4 leader; n2 1 term=1; n3 1 term=1", "The term of n2 and n3 is too low"),
         ("raft", "n1 term=2 leader; n2 term=2 vote=n3; n3 term=2 vote=n3", "leave only 1 node (n1)"),
         ("two-phase-commit", "n2 balance=10", "does not check whether"),

@@ -35,7 +35,13 @@ fn a_pair_is_a_proposal_after_any_name_and_in_any_brackets() {
 fn brackets_around_a_list_make_no_pair() {
     for (cluster, typed, meant) in [
         ("raft", "n1 [5, 7]; n2 (5, 7); A3: [5, 7]", "n1 5,7; n2 5,7; n3 5,7"),
-        ("multi-paxos", "n1 [1:a, 1:b] chosen=[1, 2]; A2: [-, 1:b]", "n1 1:a,1:b chosen=1,2; n2 -,1:b"),
+        (
+            "multi-paxos",
+            "n1 [1:a, 1:b, -] chosen=[1, 2]; A2: [-, 1:b, -]",
+            "n1 1:a,1:b,- chosen=1,2; n2 -,1:b,-",
+        ),
+        ("raft", "n1 [1:a, 1:f(x)], n2 (1:a); n3 1:a,2::)", "n1 1:a,1:f(x); n2 1:a; n3 1:a,2::)"),
+        ("paxos format=5", "n1 [4:tea]", "n1 accepted=4:tea]"),
         ("paxos", "n1 (promised=5, accepted=4:tea)", "n1 promised=5 accepted=4:tea"),
     ] {
         assert_eq!(saved(cluster, &format!("given {typed}")), saved(cluster, &format!("given {meant}")));
@@ -82,7 +88,7 @@ fn every_command_for_a_link_takes_lists_of_nodes() {
             ("n2,n3>n1", &["n2>n1", "n3>n1"][..]),
             ("N3, N2 → N1", &["n3>n1", "n2>n1"]),
             ("n1-n2,n3", &["n1-n2", "n1-n3"]),
-            ("n1,n2>n1,n2,n3", &["n1>n2", "n1>n3", "n2>n1", "n2>n3"]),
+            ("n1,n2>n3,n2,n1", &["n1>n3", "n1>n2", "n2>n3", "n2>n1"]),
             ("n1,n2>n1", &["n2>n1"]),
         ] {
             let line = format!("{verb} {list}{time}");

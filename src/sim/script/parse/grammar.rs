@@ -52,34 +52,30 @@ impl Grammar {
     ) -> Result<ScriptCommand, Diagnostic> {
         let nodes = self.node_set(expect_rest(words, "node")?.as_word())?;
 
-        let mut events: Vec<Event> = nodes.iter().map(event).collect();
-        if events.len() == 1 {
-            return Ok(events.remove(0).into());
-        }
-        Ok(ScriptCommand::AtEachNode(events))
+        Ok(command_for(nodes.iter().map(event)))
     }
 
-    /// Parses `n1>n2`, or `n1-n2` for both directions.
-    fn link(&self, word: Word<'_>) -> Result<Link, Diagnostic> {
+    /// Parses `n1>n2`, or `n1-n2` for both directions. Either end may be a list of nodes.
+    fn links(&self, word: Word<'_>) -> Result<Vec<Link>, Diagnostic> {
         let is_two_way = !word.text.contains('>') && word.text.contains('-');
-        let separator = if is_two_way { '-' } else { '>' };
+        let [senders, receivers] = ends(word, if is_two_way { '-' } else { '>' })?;
+        let (senders, receivers) = (self.node_list(senders)?, self.node_list(receivers)?);
 
-        let (from, to) = self.node_pair(word, separator)?;
-        if from == to {
+        let mut links = Vec::new();
+        for &from in &senders {
+            let others = receivers.iter().filter(|to| **to != from);
+            links.extend(others.map(|&to| Link { from, to, is_two_way }));
+        }
+        if links.is_empty() {
             return Err(bad_argument("error.own-link", word));
         }
-        Ok(Link { from, to, is_two_way })
+        Ok(links)
     }
 
-    /// Parses two nodes with this separator between them.
-    fn node_pair(&self, word: Word<'_>, separator: char) -> Result<(NodeId, NodeId), Diagnostic> {
-        let (first, second) =
-            word.text.split_once(separator).ok_or_else(|| bad_argument("error.route", word))?;
-        let second_column = word.column + first.chars().count() + 1;
-
-        let from = self.parse_node(Word { text: first, ..word })?;
-        let to = self.parse_node(Word { text: second, column: second_column })?;
-        Ok((from, to))
+    /// Parses `n1>n2`.
+    fn node_pair(&self, word: Word<'_>) -> Result<(NodeId, NodeId), Diagnostic> {
+        let [from, to] = ends(word, '>')?;
+        Ok((self.parse_node(from)?, self.parse_node(to)?))
     }
 
     /// Finds the candidate that a word names. Otherwise it fails with `error_key`, and lists all names.
@@ -108,15 +104,13 @@ impl Grammar {
     ) -> Result<ScriptCommand, Diagnostic> {
         let mut after_route = *words;
         let route = after_route.expect_word("message")?;
-        let Some((senders, receivers)) = route.text.split_once('>').filter(|_| route.text.contains(','))
-        else {
+        if !route.text.contains(',') {
             return Ok(ScriptCommand::Message(verb, self.parse_selector(words)?));
-        };
+        }
         *words = after_route;
 
-        let receivers_column = route.column + senders.chars().count() + 1;
-        let senders = self.node_list(Word { text: senders, ..route })?;
-        let receivers = self.node_list(Word { text: receivers, column: receivers_column })?;
+        let [senders, receivers] = ends(route, '>')?;
+        let (senders, receivers) = (self.node_list(senders)?, self.node_list(receivers)?);
         let (kind, nth) = self.kind_and_position(words)?;
         Ok(ScriptCommand::Messages(verb, Routes { senders, receivers, kind, nth }))
     }
@@ -143,7 +137,7 @@ impl Grammar {
         if let Some(id) = word.text.strip_prefix('m').and_then(parse_number) {
             return Ok(MessageSelector::Id(MessageId(id)));
         }
-        let (from, to) = self.node_pair(word, '>')?;
+        let (from, to) = self.node_pair(word)?;
 
         let (kind, nth) = self.kind_and_position(words)?;
         Ok(MessageSelector::Route { from, to, kind, nth })
@@ -217,7 +211,7 @@ impl Grammar {
 
     /// Parses `n1>n2`: the leader, and the node that should take over.
     pub(super) fn transfer(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let (from, to) = self.node_pair(words.expect_word("link")?, '>')?;
+        let (from, to) = self.node_pair(words.expect_word("link")?)?;
         Ok(Event::Admin(from, AdminCommand::TransferLeadership(to)).into())
     }
 
@@ -270,20 +264,21 @@ impl Grammar {
         Ok(Event::Read(node, key.text.into(), mode).into())
     }
 
-    /// Parses a link or the groups of a partition.
+    /// Parses links or the groups of a partition.
     pub(super) fn cut(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
         let argument = expect_rest(words, "link")?;
         let word = argument.as_word();
 
-        let event =
-            if is_link(word) { Event::Cut(self.link(word)?) } else { Event::Partition(self.groups(word)?) };
-        Ok(event.into())
+        if !is_link(word) {
+            return Ok(Event::Partition(self.groups(word)?).into());
+        }
+        Ok(command_for(self.links(word)?.into_iter().map(Event::Cut)))
     }
 
-    /// Parses the link to heal. Without one, all links are healed.
+    /// Parses the links to heal. Without any, all links are healed.
     pub(super) fn heal(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
-        let link = words.next().map(|word| self.link(word)).transpose()?;
-        Ok(Event::Heal(link).into())
+        let Some(word) = words.next() else { return Ok(Event::Heal(None).into()) };
+        Ok(command_for(self.links(word)?.into_iter().map(|link| Event::Heal(Some(link)))))
     }
 
     /// Parses `n1,n2 | n3`. Every node must be in exactly one group.
@@ -332,17 +327,17 @@ impl Grammar {
     /// Parses `n1>n2 200ms`, `n2 80..120ms`, or `n2` for the default.
     pub(super) fn slow(&self, words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
         let word = words.expect_word("slow")?;
-        let ends = if is_link(word) {
-            LinkSelection::Link(self.link(word)?)
+        let selections = if is_link(word) {
+            self.links(word)?.into_iter().map(LinkSelection::Link).collect()
         } else {
-            LinkSelection::Node(self.parse_node(word)?)
+            vec![LinkSelection::Node(self.parse_node(word)?)]
         };
 
         let latency = match words.next() {
             Some(word) => Some(parse_time_range(word.text).ok_or_else(|| error_at("error.slow", word))?),
             None => None,
         };
-        Ok(Event::SetLatency(ends, latency).into())
+        Ok(command_for(selections.into_iter().map(|links| Event::SetLatency(links, latency))))
     }
 
     /// Parses `n3=600..900` in milliseconds, or `n3` for the default.
@@ -360,6 +355,19 @@ impl Grammar {
         let node = self.parse_node(Word { text: name, ..word })?;
         Ok(Event::SetTimeouts(node, Some(range)).into())
     }
+}
+
+/// The command for one event, or for the same event at several nodes or links.
+fn command_for(events: impl Iterator<Item = Event>) -> ScriptCommand {
+    let mut events: Vec<Event> = events.collect();
+    if events.len() == 1 { events.remove(0).into() } else { ScriptCommand::AtEachNode(events) }
+}
+
+/// The parts of a word before and after a separator.
+fn ends(word: Word<'_>, separator: char) -> Result<[Word<'_>; 2], Diagnostic> {
+    let (first, second) = word.text.split_once(separator).ok_or_else(|| bad_argument("error.route", word))?;
+    let second_column = word.column + first.chars().count() + 1;
+    Ok([Word { text: first, ..word }, Word { text: second, column: second_column }])
 }
 
 /// Whether a word is meant as a link rather than as nodes.

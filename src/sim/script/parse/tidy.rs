@@ -8,7 +8,7 @@
 //! column at which it was typed.
 
 use super::chars::{Char, folded, pop_spaces, starts_with, text, trim_end, trim_start, value_follows};
-use super::tidy_state::{Commas, StateCommand, tidy_state};
+use super::tidy_state::{Notation, StateCommand, tidy_state};
 use super::{canonical_verb, strip_comment};
 use crate::model::lookalike::{Rewritten, fold_char, fold_to_ascii, is_invisible};
 use crate::model::{Diagnostic, NodeId};
@@ -67,7 +67,7 @@ const VERBS_WITH_RANGES: [&str; 4] = ["run", "slow", "hold", "timeouts"];
 /// Parses a line as it is, or else tidied. An error refers to the line as it was typed.
 pub(crate) fn parse_leniently<T>(
     line: &str,
-    commas: Commas,
+    notation: Notation,
     parse: impl Fn(&str) -> Result<T, Diagnostic>,
 ) -> Result<T, Diagnostic> {
     let is_always_tidied = CHECKED_LATER.contains(&canonical_verb_of(line).as_str());
@@ -75,7 +75,7 @@ pub(crate) fn parse_leniently<T>(
         return Ok(parsed);
     }
 
-    let tidied = tidy(line, commas);
+    let tidied = tidy(line, notation);
     parse(&tidied.text).map_err(|error| tidied.map_error_to_original(error, line))
 }
 
@@ -97,7 +97,7 @@ pub(crate) fn typed_verb(line: &str) -> String {
 }
 
 /// Tidies a line, and removes its comment.
-fn tidy(line: &str, commas: Commas) -> Rewritten {
+fn tidy(line: &str, notation: Notation) -> Rewritten {
     let line = strip_comment(line).trim_end();
     let chars: Vec<Char> = line.chars().zip(1..).map(|(ch, column)| Char { ch, column }).collect();
 
@@ -106,7 +106,7 @@ fn tidy(line: &str, commas: Commas) -> Rewritten {
     let (prompt, command) = chars.split_at(prompt_length);
 
     let mut tidied: Vec<Char> = prompt.iter().map(|typed| typed.replaced_by(' ')).collect();
-    tidied.extend(tidy_command(&join_verb(command), commas));
+    tidied.extend(tidy_command(&join_verb(command), notation));
     tidied.into_iter().map(|Char { ch, column }| (ch, column)).collect()
 }
 
@@ -129,13 +129,13 @@ fn starts_with_verb(chars: &[Char]) -> bool {
 }
 
 /// Tidies a command that has no prompt before it.
-fn tidy_command(chars: &[Char], commas: Commas) -> Vec<Char> {
+fn tidy_command(chars: &[Char], notation: Notation) -> Vec<Char> {
     let words: Vec<&[Char]> = chars.split(Char::is_space).filter(|word| !word.is_empty()).collect();
     let verb = canonical_verb_of(&folded_word(&words, 0));
     let first_argument = folded_word(&words, 1);
 
     match (verb.as_str(), first_argument.as_str()) {
-        ("given", _) => return tidy_state(chars, StateCommand::Given(commas)),
+        ("given", _) => return tidy_state(chars, StateCommand::Given(notation)),
         ("plant", _) => return tidy_state(chars, StateCommand::Plant),
         ("show", "why" | "why-not") => {
             // In `show why-not propose n1 red`, the verb, the pane and the question come before any value.
