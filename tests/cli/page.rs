@@ -253,7 +253,7 @@ fn a_page_has_what_show_prints_in_each_language() {
             play.args(["--lang", language, "play", "-q", "s"]);
             let printed = crate::common::program::run_to_end(play, "").good();
             let last_line = printed.lines().rfind(|line| line.contains("<b>")).unwrap();
-            assert!(page.contains(&last_line.replace("<b>", "&lt;b&gt;")), "{last_line}");
+            assert!(page.contains(&format!("{}\n", last_line.replace("<b>", "&lt;b&gt;"))), "{last_line}");
         }
     }
     assert!(slides_of(&format!("{start}show logs\n")).1[0].contains("<pre"));

@@ -335,7 +335,8 @@ impl Slide {
 
         let mut views = Vec::new();
         for View { line, printed } in &self.views {
-            views.push(context! { line, printed => printed[&catalog.language].trim_end() });
+            let rows: Vec<String> = printed[&catalog.language].lines().map(String::from).collect();
+            views.push(context! { line, rows });
         }
         context! { is_back => self.is_back, lines => self.lines.clone(), summary, broken, all_events, events, views }
     }
