@@ -29,14 +29,16 @@ impl Recording {
     }
 
     /// The nodes that have lines, if the recording may begin a new cluster: two nodes begin empty, and none as leader.
-    /// One empty node is not enough, since it may have lost its disk.
+    /// One empty node may have lost its disk, so it is enough only if it is the only member.
     pub(crate) fn nodes_of_new_cluster(&self) -> Option<NodeSet> {
+        let has_one_member = self.names.len() == 1 || self.options.iter().any(|option| option == "members=1");
         let mut seen = NodeSet::default();
         let mut empty = NodeSet::default();
         for (node, step) in self.own_steps() {
             let is_first = seen.insert(node);
             let Some(state) = step.state.as_ref().filter(|_| is_first) else { continue };
-            if state.role == Role::Leader {
+            // The only member wins its election in its first step.
+            if state.role == Role::Leader && !has_one_member {
                 return None;
             }
 
@@ -47,7 +49,8 @@ impl Recording {
                 empty.insert(node);
             }
         }
-        (empty.len() > 1).then_some(seen)
+        let needed = if has_one_member { 1 } else { 2 };
+        (empty.len() >= needed).then_some(seen)
     }
 
     /// Whether the step with this number may break its rule only because the members have changed.

@@ -167,6 +167,20 @@ fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static s
     run.commands
 }
 
+#[test]
+fn two_runs_of_a_single_member_are_not_convicted() {
+    for settings in [&[("nodes", "1")][..], &[("nodes", "3"), ("option", "members=1")]] {
+        let files = ["x=1", "y=2"].map(|write| {
+            let mut session = session("raft", settings);
+            for line in ["timeout n1", "settle", &format!("write n1 {write}"), "settle"] {
+                session.read(line, &mut |_| {}).unwrap();
+            }
+            (write[..1].to_string(), trace(session.history(), session.history().cursor()))
+        });
+        assert_not_convicted(&files, &format!("{settings:?}"));
+    }
+}
+
 /// `JUDGED_SEEDS=100 cargo test-full --test cli judge_own_runs` tries that many runs with each option.
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
