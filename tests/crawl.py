@@ -440,6 +440,9 @@ def homework(reader: Reader) -> None:
     reader.click("It commits.", "[Answer]")
     reader.click_until("[Continue]", "Two of five is not a majority.")
     reader.reload()
+    reader.place("Two of five is not a majority.")
+    while not reader.find_button("Answer"):
+        reader.click("[Back]")
     reader.click("It is appended but not committed.", "[Answer]")
     reader.click_until("[Continue]", "Make the write vanish")
 
