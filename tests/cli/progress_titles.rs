@@ -178,3 +178,30 @@ fn an_import_under_the_earlier_title_counts_for_the_renamed_lesson() {
     assert_eq!(Vec::from_iter(records.keys()), ["every-task/majorities"]);
     assert!(records["every-task/majorities"].finished);
 }
+
+#[test]
+fn a_longer_lesson_with_a_record_of_its_own_takes_no_other_record() {
+    let mut long: toml::Table = lesson("Long", 0).parse().unwrap();
+    let tasks = long["task"].as_array_mut().unwrap();
+    for id in ["a", "b", "c"] {
+        let mut page = tasks[0].clone();
+        page["id"] = id.into();
+        tasks.push(page);
+    }
+
+    let place = Place::new();
+    open(&place, &long.to_string());
+    open(&place, &lesson("Short", 0));
+    assert_eq!(Vec::from_iter(open(&place, &long.to_string()).keys()), ["my-own/long", "my-own/short"]);
+}
+
+#[test]
+fn results_that_were_carried_over_do_not_return_after_a_reset() {
+    let place = after_every_task();
+    let week_2 = EVERY_TASK.replace("Week 1", "Week 2").replace("Are two nodes", "Are both nodes");
+    let name = open(&place, &week_2).into_keys().find(|name| name.ends_with("week-2")).unwrap();
+    assert!(!open(&place, &week_2)[&name].answers.is_empty());
+
+    place.synod(&["progress", "reset", &name]).good();
+    assert!(open(&place, &week_2)[&name].answers.is_empty());
+}

@@ -66,7 +66,7 @@ impl LearnerAnswer {
 
 impl LessonRecord {
     /// The list of ids under one of the other keys.
-    pub(super) fn list(&self, key: &str) -> Option<Vec<&str>> {
+    pub(crate) fn list(&self, key: &str) -> Option<Vec<&str>> {
         let ids = self.others.get(key)?.as_array()?;
         Some(ids.iter().filter_map(toml::Value::as_str).collect())
     }

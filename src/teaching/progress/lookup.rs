@@ -13,6 +13,9 @@ use crate::teaching::lesson::format::TaskKind;
 use crate::teaching::lesson::{Lesson, library};
 use std::collections::BTreeSet;
 
+/// The key of the names of the records to which a record has given some of its results.
+const CARRIED_TO: &str = "carried_to";
+
 /// A record under another name whose results count for a lesson.
 pub(super) struct EarlierRecord {
     name: String,
@@ -20,6 +23,8 @@ pub(super) struct EarlierRecord {
     carried: LessonRecord,
     /// Whether the lesson has only been renamed, so that no other one needs the record.
     is_renamed: bool,
+    /// Whether the record and the lesson have exactly the same texts.
+    has_all_texts: bool,
     /// The number of tasks with the same text; `None` without hashes. Texts are better evidence than ids.
     same_texts: Option<usize>,
 }
@@ -47,6 +52,13 @@ impl Progress {
             if self.latest == Some(earlier.name) {
                 self.latest = Some(lesson.record_name());
             }
+        } else if let Some(kept) = self.lessons.get_mut(&earlier.name) {
+            // Otherwise its results would return after a reset of this lesson.
+            let name = lesson.record_name();
+            let mut names = kept.list(CARRIED_TO).unwrap_or_default();
+            names.push(&name);
+            let names = names.into();
+            kept.others.insert(CARRIED_TO.into(), names);
         }
     }
 
@@ -63,8 +75,8 @@ impl Progress {
 
         // Beside a record of its own, a lesson takes only one that an import has brought under its earlier title.
         let has_own_record = self.lessons.contains_key(&current_name);
-        let usable = matching
-            .filter(|earlier| !has_own_record || (earlier.is_renamed && earlier.same_texts.is_some()));
+        let usable =
+            matching.filter(|earlier| !has_own_record || (earlier.is_renamed && earlier.has_all_texts));
 
         // The bare id comes first, so among equals a name with a title is preferred.
         usable.max_by_key(|earlier| earlier.same_texts)
@@ -74,7 +86,12 @@ impl Progress {
 impl EarlierRecord {
     /// `None` unless the lesson has more than half of the texts that the learner has seen, or else half of the ids.
     fn matching(name: &str, record: &LessonRecord, lesson: &Lesson) -> Option<EarlierRecord> {
+        if record.list(CARRIED_TO).is_some_and(|names| names.contains(&&*lesson.record_name())) {
+            return None;
+        }
+
         let mut record = record.clone();
+        record.others.remove(CARRIED_TO);
         let built_in = library::library().iter().find(|card| card.id == name).map(|card| card.lesson());
         // The record of a built-in lesson stores no hashes.
         if let Some(original) = built_in.as_ref().filter(|original| has_tasks_of(&record, original)) {
@@ -88,6 +105,7 @@ impl EarlierRecord {
                 name,
                 carried: record,
                 is_renamed,
+                has_all_texts: false,
                 same_texts: None,
             });
         };
@@ -111,7 +129,8 @@ impl EarlierRecord {
 
         let is_renamed = built_in.is_none() && first_new.is_none() && carried == record;
         carried.note_hashes(lesson);
-        Some(EarlierRecord { name, carried, is_renamed, same_texts: Some(same_ids.len()) })
+        let has_all_texts = same_ids.len() == seen_texts && carried.hash_count() == Some(seen_texts);
+        Some(EarlierRecord { name, carried, is_renamed, has_all_texts, same_texts: Some(same_ids.len()) })
     }
 }
 
