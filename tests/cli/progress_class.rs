@@ -212,7 +212,8 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
     let first = progress(&[("kill-a-leader", true, &[("one-back", "any", false)])]);
     let later =
         progress(&[("kill-a-leader", true, &[("one-back", "old-leader", true)]), ("quorum", true, &[])]);
-    let (first, later, later_json) = (first.text(), later.text(), json!(later).to_string());
+    let (first, later, later_json) =
+        (first.text(), later.text(), json!(later).to_string().replace("\":", "\":  "));
     let backup = progress(&[("one-server", true, &[])]).text();
 
     for [first_file, later_file] in [
@@ -229,6 +230,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
             (&format!("bob/{later_file}"), if later_file.ends_with("json") { &later_json } else { &later }),
             ("bob/progress.backup-1.toml", &backup),
             ("bob/old/progress.damaged-2.toml", &backup[..40]),
+            ("bob/progress.toml.swp", ""),
             ("bob/settings.toml", "schema = 1"),
             ("bob/lesson.toml", own_lesson()),
             ("bob/progress-notes.md", "[lessons](lessons.md)"),

@@ -176,8 +176,12 @@ fn progress_files_under(folder: &Path) -> Vec<PathBuf> {
 /// has reset, and would hide that `progress.toml` is damaged.
 fn is_progress_file(file: &Path) -> bool {
     let name = lowercase_name(file);
+    if BACKUPS.iter().any(|backup| name.starts_with(backup)) {
+        return false;
+    }
+    let is_editors_file = name.ends_with(".swp") || name.ends_with('~');
     if name.starts_with("progress") && has_extension(file, &EXTENSIONS) {
-        return !BACKUPS.iter().any(|backup| name.starts_with(backup));
+        return !is_editors_file;
     }
     file.is_file()
         && files::read_prefix(file, SEARCHED_BYTES)

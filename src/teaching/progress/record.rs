@@ -142,10 +142,10 @@ pub(crate) fn lesson_id(record_name: &str) -> &str {
 /// Whether a text is meant as progress in TOML or JSON, even if it is damaged or from a newer version.
 pub(crate) fn looks_like_progress(text: &str) -> bool {
     const TABLES: [&str; 2] = ["[lessons.", "[practice."];
-    const JSON_KEYS: [&str; 2] = ["\"lessons\": {", "\"lessons\":{"];
 
     if text.starts_with('{') {
-        return JSON_KEYS.iter().any(|key| text.contains(key));
+        let without_spaces: String = text.split_whitespace().collect();
+        return without_spaces.contains(r#""lessons":{"#);
     }
     let is_table = |line: &str| line == "[lessons]" || TABLES.iter().any(|table| line.starts_with(table));
     text.lines().map(str::trim).any(is_table)
