@@ -259,6 +259,18 @@ fn a_state_may_list_its_members() {
 }
 
 #[test]
+fn a_constant_list_of_members_that_names_no_node_is_no_change() {
+    assert_eq!(leads_with_two_votes(&["1", "2", "3", "4", "5"]).synod(&["judge", "run"]).code, Some(1));
+}
+
+#[test]
+fn a_part_of_a_trace_is_not_skipped_because_other_output_precedes_it() {
+    let place = place_with(&[("class/dee/test/1.log", election("a", 1))]);
+    place.write("class/dee/test/2.log", format!("starting\n{}", election("b", 1).text()[1..].join("\n")));
+    assert_eq!(place.synod(&["judge", "class"]).code, Some(2));
+}
+
+#[test]
 fn a_change_of_members_excuses_only_what_depends_on_them() {
     let script = format!("{SHRINKS}inject forget-vote\nkill n2\nrestart n2\n");
     let report = json_of(&place_with_export(&script).synod(&["judge", "--json", "run.jsonl"]));
@@ -278,7 +290,7 @@ fn what_raft_expects_is_said_once() {
     place.write("run.jsonl", place.read("run.jsonl").replace("members=", "x="));
 
     let report = place.synod(&["judge", "run.jsonl"]).out;
-    assert_eq!(report.matches("has nothing new to commit").count(), 1, "{report}");
+    assert_eq!(report.matches("marks nothing new committed").count(), 1, "{report}");
 }
 
 #[test]

@@ -29,13 +29,6 @@ impl TraceState<'_> {
         self.seen & bits != 0
     }
 
-    /// Whether the state lists its members, and these are not the nodes with these names.
-    fn has_other_members(&self, names: &[String]) -> bool {
-        let Some(members) = self.members.get() else { return false };
-        let names = names.iter().flat_map(|name| name.split(' '));
-        BTreeSet::from_iter(members.split(' ')) != BTreeSet::from_iter(names)
-    }
-
     /// Those of the role, the term and the commit index that have no value.
     fn without_value(&self) -> Fields {
         let mut fields = Fields::empty();
@@ -47,6 +40,24 @@ impl TraceState<'_> {
 }
 
 impl TraceReader {
+    /// Notes whether the members that a node lists have changed. Its first list is compared with the header, unless it
+    /// names none of those nodes. That list may leave out the node itself.
+    fn note_members(&mut self, node: NodeId, members: &str) {
+        let words = |text: &str| text.split(' ').map(String::from).collect::<BTreeSet<_>>();
+        let listed = words(members);
+
+        let is_change = match self.audit.listed_members.get(&node) {
+            Some(earlier) => *earlier != listed,
+            None => {
+                let all = words(&self.recording.names.join(" "));
+                let with_itself = &listed | &words(&self.recording.names[node.index()]);
+                !listed.is_disjoint(&all) && with_itself != all
+            }
+        };
+        self.audit.has_new_members |= is_change;
+        self.audit.listed_members.insert(node, listed);
+    }
+
     /// Converts the index of a last entry, such as the last committed one. If it is -1, for none, this also notes that
     /// the trace counts from 0.
     pub(super) fn read_last_index(&mut self, number: Number) -> Option<u64> {
@@ -63,7 +74,9 @@ impl TraceReader {
         raw: &TraceState<'_>,
         received_snapshot: Option<u64>,
     ) -> Result<ReportedState, Diagnostic> {
-        self.audit.has_new_members |= raw.has_other_members(&self.recording.names);
+        if let Some(members) = raw.members.get() {
+            self.note_members(node, members);
+        }
         let commit = self.read_last_index(raw.commit_index);
 
         // The log.
