@@ -77,6 +77,8 @@ fn columns_and_cells() -> Vec<Case> {
         case(read_with_input, "`door`", PASSES),
         case(wrapped(r#""model": "queue""#, "null"), "`model`", PASSES),
         case(wrapped(r#""initial": {"y": 1}"#, "null"), "`initial`", PASSES),
+        case(wrapped(r#""initial": "empty""#, "null"), "`initial`", PASSES),
+        case(wrapped(r#""initial": {"y": 1}"#, "null").replace(r#""key": "x", "#, ""), "`initial`", PASSES),
     ]
 }
 

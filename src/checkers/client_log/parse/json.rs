@@ -47,7 +47,7 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
     for Field { name, form } in others {
         let is_harmless = form == "nil" || LABELS.contains(&&*name) || has_harmless_name(&name);
         if name == "initial"
-            && let Some(values) = initial_values(form, &history)
+            && let Some(values) = initial_values(form, list, &history)
         {
             history.initial.override_with(values);
         } else if !is_harmless {
@@ -57,11 +57,16 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
     Ok(history)
 }
 
-/// Reads the value of all keys, or an object with one for each. `None` if a collection fits neither meaning.
-fn initial_values(form: &str, history: &ClientHistory) -> Option<Vec<InitialValue>> {
+/// Reads the value of all keys, or an object with one for each. `None` if it may mean something else. `list` is the text
+/// of the operations.
+fn initial_values(form: &str, list: &str, history: &ClientHistory) -> Option<Vec<InitialValue>> {
     let keys: BTreeSet<&str> =
         history.operations.iter().flat_map(Operation::steps).map(|(key, _)| key).collect();
-    if !form.starts_with(['{', '[']) || keys.contains("") {
+    // A word that no operation has, such as "empty", may describe the store.
+    if form.strip_circumfix('"', '"').is_some_and(|word| !list.contains(word)) {
+        return None;
+    }
+    if !form.starts_with(['{', '[']) {
         return Some(vec![InitialValue { key: None, value: value_text(form) }]);
     }
 
