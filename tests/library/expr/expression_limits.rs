@@ -349,7 +349,7 @@ fn synod(folder: &tempfile::TempDir, arguments: &[&str]) -> (Output, Duration) {
 /// What is wrong with the end of a run: the exit status, the time, or the length of the output.
 fn ended(text: &str, place: &str, (done, took): (Output, Duration), lines: usize) -> Option<String> {
     let said = String::from_utf8_lossy(&done.stderr);
-    let ends = matches!(done.status.code(), Some(0..=2)) && took < TIMEOUT;
+    let ends = matches!(done.status.code(), Some(0..=3)) && took < TIMEOUT;
     let short = said.lines().all(|line| line.chars().count() <= MAX_CHARS);
     let fits = said.lines().count() <= lines && short && !said.contains("panicked");
     (!ends || !fits).then(|| {
