@@ -64,7 +64,6 @@ impl Facts {
     }
 
     /// Whether a leader exchanges messages with a majority of its voters that has not moved on.
-    #[cfg(feature = "screen")]
     pub(crate) fn reaches_majority_of_followers(&self, leader: &NodeFacts) -> bool {
         Voters::of(leader, self)
             .is_quorum(self.connected_to(leader.id).without(self.nodes_in_later_epoch(leader)))
