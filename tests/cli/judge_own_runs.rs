@@ -56,7 +56,7 @@ const COMMANDS_PER_RUN: usize = 25;
 fn option_values() -> Vec<String> {
     let mut values = Vec::new();
     for option in protocol("raft").unwrap().profile.options {
-        let mut own: Vec<&str> = option.keywords.iter().copied().collect();
+        let mut own: Vec<&str> = option.keywords.to_vec();
         own.retain(|value| *value != option.default_value);
         own.extend(option.accepts_number.then_some("3"));
         own.extend(option.accepts_range.then_some("100..200"));
