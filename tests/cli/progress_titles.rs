@@ -184,9 +184,8 @@ fn a_longer_lesson_with_a_record_of_its_own_takes_no_other_record() {
     let mut long: toml::Table = lesson("Long", 0).parse().unwrap();
     let tasks = long["task"].as_array_mut().unwrap();
     for id in ["a", "b", "c"] {
-        let mut page = tasks[0].clone();
-        page["id"] = id.into();
-        tasks.push(page);
+        let page = format!("id = '{id}'\ntext.en = 'One more page.'");
+        tasks.push(page.parse::<toml::Table>().unwrap().into());
     }
 
     let place = Place::new();
