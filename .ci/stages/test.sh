@@ -1,4 +1,6 @@
 # The README's `cargo test`, and then the slow tests that it ignores. Both are unoptimized; see tests/common/tier.rs.
+# They check all the cases of which a plain `cargo test` takes only some.
+export SYNOD_TEST_ALL_CASES=1
 export INSTA_SNAPSHOT_REFERENCES_FILE=$scratch/snapshots
 
 # A snapshot that is listed here is left over, or `cargo test` ignores its test.

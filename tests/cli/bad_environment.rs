@@ -4,7 +4,7 @@ use crate::commands::{ELECTION, Place};
 use crate::common::program::{self, ProcessOutput, isolated_command, run_to_end};
 #[cfg(unix)]
 use crate::common::pty;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 #[cfg(unix)]
 use synod::storage::settings::Settings;
 
@@ -12,7 +12,7 @@ use synod::storage::settings::Settings;
 fn a_script_that_is_played_writes_no_files() {
     let place = Place::new();
     place.write("kept", "mine");
-    for line in ["save kept", "save! kept", "save new.toml"] {
+    for line in ["save kept", "save! kept", "save new.toml"].thin(3) {
         let script = format!("cluster raft nodes=3\nrequest n1 x=1\n{line}\n");
         place.write("s", &script);
         for (arguments, input) in [

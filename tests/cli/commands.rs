@@ -4,6 +4,7 @@
 //! errors, or leave an incomplete file.
 
 use crate::common::program::{self, ProcessOutput, run_to_end};
+use crate::common::tier::Thin;
 use serde_json::Value;
 use std::path::PathBuf;
 use std::process::Command;
@@ -341,7 +342,7 @@ const LINES: &[(&str, usize, &str)] = &[
 #[test]
 fn an_invalid_command_is_rejected_with_its_location() {
     let place = Place::new();
-    for (line, column, part) in LINES {
+    for (line, column, part) in LINES.thin(3) {
         let done = place.play(format!("cluster raft nodes=3 seed=1\ncrash n2\n{line}\nshow\n"), &[]);
         assert_eq!(done.out.lines().count(), 1, "{line}: {done:?}");
         let said = done.refused();
@@ -393,7 +394,7 @@ fn a_script_that_cannot_start_is_rejected_with_its_location() {
     let place = Place::new();
     place.play(ELECTION, &["--trace", "kept"]).good();
     let old = place.read("kept");
-    for (script, start, part) in table {
+    for (script, start, part) in table.thin(3) {
         let said = place.play(script, &["--trace", "t"]).refused();
         assert!(said.starts_with(start) && said.contains(part), "{said}");
         assert_eq!(place.names(), ["kept", "s"], "nothing is left of a trace that was not written");
@@ -426,7 +427,7 @@ fn invalid_arguments_are_refused() {
     ];
     let place = Place::new();
     place.write("s", "cluster raft nodes=3\ncrash n1\n");
-    for (arguments, part) in table {
+    for (arguments, part) in table.thin(3) {
         let done = place.synod(arguments);
         assert_eq!(done.out, "", "{arguments:?}");
         let said = done.refused();

@@ -4,7 +4,7 @@ use crate::common::program::assert_in_order;
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::diagram::{attempt, diagram, svg_parts};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -55,7 +55,7 @@ fn steps_limits_the_rows_and_their_results() {
 
 #[test]
 fn the_classic_stories_fit_a_slide_at_full_size_with_their_logs() {
-    for script in [FAILOVER, FIGURE_8, SPLIT_BRAIN, DUEL, SEPARATE_DUEL] {
+    for script in [FAILOVER, FIGURE_8, SPLIT_BRAIN, DUEL, SEPARATE_DUEL].thin(3) {
         for language in ["en", "zh"] {
             let svg = attempt(language, script, &WITH_LOGS).out;
             let size: Vec<u32> = svg.split('"').filter_map(|value| value.parse().ok()).take(2).collect();
@@ -186,7 +186,7 @@ fn no_two_labels_overlap() {
         scripts.push(random_script(protocol, &mut random));
     }
 
-    for script in scripts {
+    for script in scripts.thin(2) {
         let svg = diagram(&script, &WITH_LOGS);
         let labels: Vec<_> = svg.lines().filter(|line| line.contains("aria-hidden")).map(extent_of).collect();
         assert!(!labels.is_empty(), "{script}");
@@ -232,7 +232,7 @@ fn a_bug_and_its_violation_are_named() {
 
 #[test]
 fn every_protocol_has_a_drawing_with_one_node_or_nine() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         for nodes in [1, 9] {
             let script =
                 format!("cluster {} nodes={nodes}\nrequest n1 n1+=1\nsettle\nkill n1\n", entry.profile.name);

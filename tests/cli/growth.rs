@@ -2,7 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
@@ -44,7 +44,7 @@ fn a_compact_trace_repeats_no_growing_collection() {
         ("cluster two-phase-commit\n", "write n1 n2+=1 n3+=1\nsettle\n"),
         ("cluster two-phase-commit\n", "write n1 n2+=1 n3+=1\n"),
     ];
-    for (start, repeated) in shapes {
+    for (start, repeated) in shapes.thin(3) {
         let [short, long] = [10, 25].map(|size| trace(&script(start, repeated, size), &["--compact"]));
         assert_lines_stay_short(start, &short, &long);
     }
@@ -61,7 +61,7 @@ fn a_sentence_counts_what_a_long_message_carries() {
             "x=8 from ballot 5.n2 in slot 8, x=11 from ballot 5.n2 in slot 9 and the values in 6 earlier slots.",
         ),
     ];
-    for (start, repeated, expected) in shapes {
+    for (start, repeated, expected) in shapes.thin(3) {
         let text = Place::new().play(script(start, repeated, 12), &[]).good();
         assert!(text.contains(expected), "{text}");
     }
@@ -142,7 +142,7 @@ fn empty_collections(state: &Value) -> Value {
 #[test]
 fn the_changes_in_a_compact_trace_add_up_to_the_whole_states() {
     let mut random = Rng(1);
-    for protocol in ["multi-paxos", "passive", "active", "two-phase-commit"].repeat(by_tier(1, 30)) {
+    for protocol in ["multi-paxos", "passive", "active", "two-phase-commit"].repeat(by_tier(1, 30)).thin(4) {
         let script = random_script(protocol, &mut random);
         let (full, compact) = (trace(&script, &[]), trace(&script, &["--compact"]));
         assert!(compact.contains("\"changes\""), "{script}");

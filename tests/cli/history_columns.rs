@@ -1,7 +1,7 @@
 //! `synod linearizable` on random logs in which a column that decides the verdict has a name that synod cannot know.
 
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_tier, in_parallel};
 use crate::history_notations::check;
 use serde_json::{Map, Value, json};
 
@@ -172,7 +172,7 @@ fn assert_no_wrong_verdict(seed: u64) {
 
 #[test]
 fn a_meaningful_column_under_any_name_leads_to_no_wrong_verdict() {
-    in_parallel(0..by_tier(24, 3000), assert_no_wrong_verdict);
+    in_parallel((0..by_tier(24, 3000)).thin(4), assert_no_wrong_verdict);
 }
 
 #[test]

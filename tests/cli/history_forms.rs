@@ -4,7 +4,7 @@
 //! names the option to add, and must get that verdict with the option.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
@@ -400,7 +400,7 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
     let settled = ["--initial=nil", "--status=FAILURE=fail"];
     let check = |log: &[u8], options: &[&str]| check(log, &[options, &settled].concat());
     let mut verdicts = Vec::new();
-    for seed in 0..by_tier(8, 600) {
+    for seed in (0..by_tier(8, 600)).thin(2) {
         let mut random = Rng(seed);
         let history = random_history(&mut random);
         let plain = plain_form(&history);

@@ -1,5 +1,6 @@
 //! `synod linearizable` on the logs of test harnesses: statuses, dates, JSON lines and placeholders for values.
 
+use crate::common::tier::Thin;
 use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
@@ -60,7 +61,9 @@ fn a_line_may_end_with_its_outcome() {
         ("put x 2 fail timeout", UNKNOWN),
         ("cas x 1 2 timeout", UNKNOWN),
         ("put x 2 ok", APPLIED),
-    ] {
+    ]
+    .thin(2)
+    {
         for (read, is_linearizable) in [1, 2].into_iter().zip(expected) {
             let log = format!("A 0 1 put x 1 ok\nA 2 3 {write}\nB 4 5 get x {read} ok");
             assert_eq!(report(&log, &[])["linearizable"], is_linearizable, "{log}");
@@ -241,7 +244,9 @@ fn logs_that_invite_a_wrong_guess_get_the_right_verdict() {
         ("unused-field.jsonl", 0, "read x → a"),
         ("flat-cas.edn", 0, "cas x 1 2 → ok"),
         ("read-from-the-future.txt", 3, "--initial b"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&fixture(name), &[], code, message);
     }
     let from_nil = text(&fixture("read-from-the-future.txt"), &["--initial", "nil"]);
@@ -291,7 +296,9 @@ fn an_ambiguous_log_has_no_verdict_until_an_option_explains_it() {
         ("answer\nA,0,1,put,x,1,\nA,2,3,get,x,,1", "`answer`", ["--column", "answer=read"], 0),
         ("state\nA,0,1,put,x,1,timeout\nA,2,3,get,x,,ok", "`state`", ["--column", "state=status"], 0),
         ("output\nA,0,1,put,x,1,\nA,2,3,get,x,0,1", "`output`", ["--column", "output=read"], 0),
-    ] {
+    ]
+    .thin(3)
+    {
         let log = format!("client,start,end,op,key,value,{rows}");
         assert_result(&log, &[], 3, named);
         assert_result(&log, &option, code, "Columns:");
@@ -430,7 +437,9 @@ fn ordinary_columns_and_errors_leave_the_verdict_alone() {
         (table("value", "put,1;put,2;get,1").replace("end", "response_time"), 1),
         ("client,invoke_time,response_time,op,value\nA,2,3,put,1\nB,4,5,get,".into(), 1),
         ("client,start,response_time,op,value\nA,1002,1003,put,1\nB,1004,1005,get,".into(), 1),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&log, &[], code, "Columns:");
     }
 }
@@ -482,7 +491,9 @@ fn there_is_no_verdict_while_the_results_of_reads_may_be_ignored() {
             &["--column=reply=read", "--accept=reply"],
             1,
         ),
-    ] {
+    ]
+    .thin(2)
+    {
         assert_result(&log, &[], 3, &format!("`{}`", options[0].split('=').nth(1).unwrap()));
         assert_result(&log, options, code, "Columns:");
     }
@@ -518,7 +529,9 @@ fn every_error_in_a_log_names_the_ignored_columns() {
         ("ts,client,op,extra\n1,A,put,request".into(), "NAME=event"),
         (r#"{"start":1,"end":2,"extra":1}"#.into(), "recognized as `client`, `operation`."),
         (r#"{"pid":1,"startNanos":-9,"endNanos":2,"fn":"get","extra":1}"#.into(), "not negative"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&log, &[], 2, message);
         assert_result(&log, &[], 2, "`extra`. Use --column NAME=ROLE");
         assert!(!text(&log, &[]).contains("write x 1"), "{log}");

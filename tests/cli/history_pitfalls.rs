@@ -1,5 +1,6 @@
 //! `synod linearizable` on logs that a spreadsheet or a careless harness has changed.
 
+use crate::common::tier::Thin;
 use crate::history_notations::{check, report};
 
 /// The exit status, and the output as one line.
@@ -40,7 +41,9 @@ fn two_parts_are_minutes_and_seconds_in_a_log_with_fractions() {
         ("latency_ms", ["07:00;100", "07:02;5000", "07:04;100"], 1),
         ("latency_ms", ["07:00;100", "07:02;5000", "07:02:04.5;100"], 0),
         ("latency_ms", ["T07:01.0;100", "T07:02.0;900", "T07:02.5;100"], 1),
-    ] {
+    ]
+    .thin(3)
+    {
         let (status, text) = judge(&old_read(column, times));
         assert_eq!(status, expected, "{times:?}: {text}");
     }
@@ -102,7 +105,9 @@ fn times_that_look_rounded_leave_a_pass_undecided() {
         ("end", ["0;10"; 3], false),
         ("end", ["1;1", "3;3", "2;2"], false),
         ("end", ["1e3;2e3", "3e3;6e3", "4e3;5e3"], false),
-    ] {
+    ]
+    .thin(2)
+    {
         let log = old_read(column, times);
         let (status, text) = judge(&log);
         assert_eq!(

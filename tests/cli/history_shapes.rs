@@ -1,5 +1,6 @@
 //! `synod linearizable` on logs with extra columns, durations, separate calls and returns, and all forms of times.
 
+use crate::common::tier::Thin;
 use crate::history_logs::{assert_result, fixture, table};
 use crate::history_notations::{check, report};
 use serde_json::json;
@@ -26,7 +27,7 @@ fn ordinary_logs_need_no_option() {
 
 #[test]
 fn an_extra_column_does_not_explain_away_a_stale_read() {
-    for heading in ["pod", "shelf", "zxid", "state", "message"] {
+    for heading in ["pod", "shelf", "zxid", "state", "message"].thin(3) {
         let with_key = table(&format!("{heading},key,value"), "put,a,k,1;put,b,k,2;get,a,k,1");
         let without_key = table(&format!("{heading},value"), "put,a,1;put,b,2;get,a,1");
         for log in [&with_key, &without_key] {

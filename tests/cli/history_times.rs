@@ -3,7 +3,7 @@
 //!
 //! Each log must get its verdict, unless it has one of the [`Excuse`]s that the reference names.
 
-use crate::common::tier::in_parallel;
+use crate::common::tier::{by_size, in_parallel};
 use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
@@ -374,7 +374,7 @@ fn assert_judged_rightly(step: usize) {
 
 #[test]
 fn a_sample_of_the_spellings_of_times_is_judged_rightly() {
-    assert_judged_rightly(251);
+    assert_judged_rightly(by_size(751, 251));
 }
 
 #[test]

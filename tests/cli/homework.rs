@@ -1,6 +1,7 @@
 //! From what a student does in a lesson to what the class report says about it.
 
 use crate::commands::Place;
+use crate::common::tier::Thin;
 use crate::missions;
 use crate::progress_class::own_lesson;
 use serde_json::{Value, json};
@@ -52,7 +53,7 @@ fn with_new_question(before: &str) -> String {
 
 #[test]
 fn the_first_answer_stays_and_a_later_right_one_corrects_it() {
-    for (answers, expected) in [("21", [0, 1]), ("212", [0, 1]), ("22", [0, 0]), ("12", [1, 0])] {
+    for (answers, expected) in [("21", [0, 1]), ("212", [0, 1]), ("22", [0, 0]), ("12", [1, 0])].thin(3) {
         let place = with_lesson(&short_lesson());
         answers.chars().for_each(|answer| learn(&place, "who", &format!("{answer}\n")));
         assert_eq!(reported(&place, &["right", "corrected"]), json!(expected), "{answers}");
@@ -82,6 +83,7 @@ fn an_exercise_counts_if_it_was_solved_and_not_if_hints_revealed_its_solution() 
     let names = ["exercises_solved", "exercises", "hints"];
     for (input, expected) in
         [("restart n2\n", [1, 1, 0]), ("hint\nrestart n2\n", [1, 1, 1]), (&"hint\n".repeat(4), [0, 1, 1])]
+            .thin(2)
     {
         let place = Place::new();
         place.synod(&["new-lesson", "own"]).good();

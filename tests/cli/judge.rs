@@ -5,7 +5,7 @@ use crate::common::program::{ProcessOutput, run};
 #[cfg(unix)]
 use crate::common::pty::{Terminal, folder};
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, sample};
+use crate::common::tier::{Thin, by_tier, sample};
 use std::sync::Arc;
 use synod::catalog::{Recording, Setup, TraceReader};
 use synod::i18n::Language;
@@ -298,7 +298,9 @@ fn invalid_lines_are_reported() {
         (vec![line()], 2, "run:1:1: The trace has no header."),
         (vec![], 2, "run:1:1: The file is empty."),
         (vec!["import json".into()], 2, "run:1:1: This file is not a trace"),
-    ] {
+    ]
+    .thin(3)
+    {
         let done = judge(&[("run", lines.join("\n"))], &[AS_PART]);
         assert!(
             done.code == Some(code) && (done.out + &done.err).contains(message),

@@ -1,6 +1,7 @@
 //! `synod linearizable`: its output, its exit statuses, and the files that it accepts.
 
 use crate::common::program::{ProcessOutput, assert_in_order, run, synod};
+use crate::common::tier::Thin;
 use serde_json::{Value, json};
 
 const STALE: &str = "A 0 1 write x 1\nA 2 3 write x 2\nC 2 9 write x 3\nB 4 5 read x 1\nB 6 7 write y 1\n";
@@ -110,7 +111,9 @@ fn unreadable_input_gets_its_line_and_the_cause() {
         (check("", &["--timeout", "0"]), "`--seconds` must be at least 1"),
         (synod("en", &["linearizable", "missing"], ""), "missing"),
         (check_file(&vec![b' '; (64 << 20) + 1]), "history exceeds the size limit of 64 MiB."),
-    ] {
+    ]
+    .thin(3)
+    {
         assert!(
             output.code == Some(2) && output.out.is_empty() && output.err.contains(message),
             "{output:?}"

@@ -1,6 +1,7 @@
 //! `synod page`: a run or a lesson as a web page. `tests/browser.py` tests such pages in a browser.
 
 use crate::commands::{ELECTION, Place};
+use crate::common::tier::Thin;
 
 /// The page in the README.
 const SHOWN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/images/one-server.html");
@@ -132,7 +133,9 @@ fn a_page_is_written_completely_or_not_at_all() {
         (format!("{ELECTION}expect leaders == []\n"), "s:8:1"),
         (format!("{ELECTION}run 100000s\n"), "A page can show at most 5000 events."),
         (String::from("crash n1\n"), "does not specify a protocol"),
-    ] {
+    ]
+    .thin(2)
+    {
         place.write("s", script);
         let done = place.synod(&["page", "s", "-o", "kept.html"]);
         assert!(done.code != Some(0) && done.err.contains(why), "{done:?}");
@@ -243,7 +246,7 @@ fn a_handout_gives_each_caption_one_picture_and_all_its_commands() {
 #[test]
 fn a_page_has_what_show_prints_in_each_language() {
     let start = "cluster paxos\ngiven n1 1:<b>; n2 1:<b>\n";
-    for view in ["show outcomes", "# Why?\nshow logs"] {
+    for view in ["show outcomes", "# Why?\nshow logs"].thin(2) {
         let place = Place::new();
         place.write("s", format!("{start}{view}\n"));
         let page = words(&place.synod(&["page", "s", "--handout"]).good());
@@ -414,7 +417,9 @@ fn a_screen_reader_gets_a_value_with_a_colon_as_it_is() {
         ("paxos", r#""decided""#, "", " 12:30;"),
         ("multi-paxos", r#""accepted""#, "", " 12:30;"),
         ("raft", r#""log""#, r#""timeout n1","settle","#, "t1 12:30;"),
-    ] {
+    ]
+    .thin(2)
+    {
         let lesson = include_str!("../fixtures/colon.toml")
             .replace("protocol = \"paxos\"", &format!("protocol = \"{protocol}\""))
             .replace(r#""promised","accepted","decided""#, show)

@@ -5,6 +5,7 @@
 use crate::common::pty::{
     CTRL_C, CTRL_U, DOWN, ENTER, ESCAPE, LEFT, RIGHT, TAB, Terminal, folder, is_ambiguous, open_all,
 };
+use crate::common::tier::Thin;
 use std::time::Duration;
 
 #[test]
@@ -508,7 +509,7 @@ fn where_symbols_take_two_columns_the_lab_is_drawn_in_ascii() {
         terminal
     };
 
-    for (console, language) in [("xterm", "en"), ("windows", "en"), ("windows", "zh")] {
+    for (console, language) in [("xterm", "en"), ("windows", "en"), ("windows", "zh")].thin(3) {
         let states = [folder(), folder()];
         let narrow = lab(states[0].path(), &["--lang", language, "--ascii"], &[]);
         let mut wide = lab(states[1].path(), &["--lang", language], &[("CJK_WIDTH", console)]);

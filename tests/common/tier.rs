@@ -1,16 +1,20 @@
-//! The two tiers of tests.
+//! The two tiers of tests, and their sizes.
 //!
-//! `cargo test` is unoptimized and runs searches and random runs at a small size. `cargo test-full` is optimized and runs
-//! them at full size; `build.rs` sets `cfg(full_tests)` in every optimized build.
+//! | Command | Tier | Size |
+//! |---|---|---|
+//! | `cargo test` | Fast: unoptimized | Small: as below, and reduced again by [`Thin::thin`] and [`by_size`] |
+//! | `SYNOD_TEST_ALL_CASES=1 cargo test`, as in `.ci/run` | Fast, without a rebuild | Every listed case, and the searches and random runs that [`by_tier`] and [`sample`] leave |
+//! | `cargo test-full` | Full: `build.rs` sets `cfg(full_tests)` in every optimized build | Full |
 //!
-//! A test that needs more than about a second unoptimized shrinks its work with [`by_tier`] or [`sample`]. If it has no
-//! smaller size, mark it with `#[cfg_attr(not(full_tests), ignore = "cargo test-full")]`. Such a *slow* test still runs
-//! unoptimized in `.ci/run`. If it needs many runs or a long search, also begin its name with `heavy_`, which leaves it
-//! to `.ci/run soak`. A test with a plain `#[ignore]` needs that prefix too.
+//! Use these functions to keep a test within about half a second in `cargo test`. If it has no smaller size, mark it with
+//! `#[cfg_attr(not(full_tests), ignore = "cargo test-full")]`. Such a *slow* test still runs unoptimized in `.ci/run`. If
+//! it needs many runs or a long search, also begin its name with `heavy_`, which leaves it to `.ci/run soak`. A test with
+//! a plain `#[ignore]` needs that prefix too.
 //!
-//! The core always runs in both tiers: the transcripts, the safety of each protocol, and the claims of the lessons.
+//! The core is never thinned or marked as slow: the transcripts, the safety of each protocol, and the claims of the
+//! lessons. Nor is a test that compares snapshots.
 
-use std::sync::Mutex;
+use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
 /// Whether this is the full tier.
@@ -25,6 +29,34 @@ pub const fn by_tier<T: Copy>(fast: T, full: T) -> T {
 pub fn sample<T>(cases: impl IntoIterator<Item = T>, step: usize) -> impl Iterator<Item = T> {
     cases.into_iter().step_by(by_tier(step, 1))
 }
+
+/// Whether this is the small size of the fast tier.
+pub fn is_small() -> bool {
+    static WANTS_ALL_CASES: LazyLock<bool> =
+        LazyLock::new(|| std::env::var_os("SYNOD_TEST_ALL_CASES").is_some_and(|value| !value.is_empty()));
+    !FULL && !*WANTS_ALL_CASES
+}
+
+/// Chooses one value for the small size, and another for CI and the full tier.
+pub fn by_size<T>(small: T, usual: T) -> T {
+    if is_small() { small } else { usual }
+}
+
+/// Shortens a list of independent cases, as in `for size in SIZES.thin(3)`.
+pub trait Thin: IntoIterator + Sized {
+    /// Every `step`th case at the small size, but at least one, and otherwise all.
+    ///
+    /// The test's name decides which is the first, so that the tests do not all skip the same protocol or language.
+    fn thin(self, step: usize) -> impl Iterator<Item = Self::Item> {
+        let cases = Vec::from_iter(self);
+        let step = by_size(step, 1).min(cases.len()).max(1);
+        let name_sum: usize =
+            std::thread::current().name().unwrap_or_default().bytes().map(usize::from).sum();
+        cases.into_iter().skip(name_sum % step).step_by(step)
+    }
+}
+
+impl<Cases: IntoIterator> Thin for Cases {}
 
 /// Whether a limit on processor time was met. Limits are promises about optimized code, so only the full tier enforces them.
 pub fn is_in_time(took: Duration, limit: Duration) -> bool {

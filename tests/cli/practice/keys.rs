@@ -3,6 +3,7 @@
 use super::shown::between;
 use crate::commands::Place;
 use crate::common::program::ProcessOutput;
+use crate::common::tier::Thin;
 
 fn exam(place: &Place, options: &[&str]) -> ProcessOutput {
     place.synod(&[&["practice", "--sheet", "2", "electable"], options].concat())
@@ -39,7 +40,8 @@ fn each_exam_gets_a_new_seed_which_only_its_key_and_standard_error_show() {
 
 #[test]
 fn only_a_given_seed_replaces_a_key() {
-    for (options, key_file) in [(&["-o", "e.html"][..], "e-key.html"), (&["-o", "e.html", "--key", "k"], "k")]
+    for (options, key_file) in
+        [(&["-o", "e.html"][..], "e-key.html"), (&["-o", "e.html", "--key", "k"], "k")].thin(2)
     {
         let place = Place::new();
         exam(&place, options);

@@ -1,7 +1,7 @@
 //! The experiments of the trade-offs: their claims, their figures, and random changes to them.
 
 use crate::common::random::Rng;
-use crate::common::tier::{FULL, by_tier, in_parallel, sample};
+use crate::common::tier::{FULL, Thin, by_tier, in_parallel, sample};
 use std::collections::{BTreeMap, BTreeSet};
 use synod::experiments::tradeoffs::{
     Experiment, Fault, FaultAction, FinishedRun, Kind, Outage, Run, Site, Target, question, questions,
@@ -31,7 +31,7 @@ fn edited(link: &str) -> Experiment {
 #[test]
 fn each_conclusion_holds_and_exists_in_both_languages() {
     assert_eq!(questions().len(), 10);
-    in_parallel(questions(), |question| {
+    in_parallel(questions().thin(3), |question| {
         let experiment = question.experiment();
         let records = experiment.records();
         assert_eq!(question.failed_claims(&records), [""; 0], "{}", question.id);

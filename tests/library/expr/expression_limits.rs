@@ -3,7 +3,7 @@
 
 use crate::common::program::isolated_command;
 use crate::common::stopwatch::Stopwatch;
-use crate::common::tier::{is_in_time, sample};
+use crate::common::tier::{Thin, is_in_time, sample};
 use std::process::Output;
 use std::time::{Duration, Instant};
 use synod::catalog::{self, Setup};
@@ -361,7 +361,7 @@ fn ended(text: &str, place: &str, (done, took): (Output, Duration), lines: usize
 #[test]
 fn the_program_stays_within_memory_and_exits_properly() {
     let (folder, mut wrong) = (tempfile::tempdir().unwrap(), Vec::new());
-    for text in sample(all(), 16) {
+    for text in sample(all(), 16).thin(2) {
         std::fs::write(folder.path().join("s"), format!("cluster raft\nexpect {text}\n")).unwrap();
         wrong.extend(ended(&text, "play", synod(&folder, &["play", "s", "--quiet"]), 3));
         if !text.contains('\0') {
@@ -395,7 +395,7 @@ fn lesson(text: &str) -> String {
 fn lessons_reject_oversized_expressions_with_file_and_line() {
     let (folder, mut wrong) = (tempfile::tempdir().unwrap(), Vec::new());
     // A selection, as a proof plays the whole lesson.
-    for text in sample(growing().into_iter().step_by(4).chain(all().into_iter().step_by(16)), 12) {
+    for text in sample(growing().into_iter().step_by(4).chain(all().into_iter().step_by(16)), 12).thin(2) {
         std::fs::write(folder.path().join("l.toml"), lesson(&text)).unwrap();
         wrong.extend(ended(&text, "check", synod(&folder, &["check", "l.toml"]), 100));
     }

@@ -1,5 +1,6 @@
 //! Under the harness, searches and long commands advance by a fixed amount with each tick.
 
+use crate::common::tier::Thin;
 use crate::screen::harness::{WIDE, home_lab, lab, screen};
 use std::time::Duration;
 
@@ -9,7 +10,9 @@ fn unfinished_work_shows_the_same_progress_every_time() {
         "`/violated|length > 0 --crashes 2` enter",
         "`:break vote-once` enter v [Guarantees] tab",
         "`:step 5000` enter",
-    ] {
+    ]
+    .thin(3)
+    {
         let [first, second] = [(); 2].map(|()| {
             let mut app = home_lab("raft", keys);
             let mut frames = Vec::new();

@@ -13,8 +13,10 @@
 
 use super::harness::render;
 use super::setups;
+use crate::common::tier::is_small;
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use synod::i18n::Language;
+use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, update};
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::lab::overlay::menu::Menu;
@@ -27,13 +29,35 @@ pub enum Input<'a> {
     Setup(&'a str),
 }
 
-/// Presses keys. Each is followed by a frame, as in the event loop, and the lab's animations are skipped.
+/// Presses keys. Each is followed by a frame, as in the event loop, and the lab's animations are skipped. At the
+/// [small size](is_small), a frame between two keys is drawn only if the second may depend on it.
 #[track_caller]
 pub fn press(state: &mut State, keys: &str) {
-    for input in parse(keys) {
+    let mut inputs = parse(keys).into_iter().peekable();
+    while let Some(input) = inputs.next() {
         send(state, input);
-        render(state);
+
+        let is_unread = inputs.peek().is_some_and(|next| needs_no_frame(state, *next));
+        if !(is_unread && is_small()) {
+            render(state);
+        }
     }
+}
+
+/// Whether an input is known to do the same without a frame before it. Scrolling and the keys of a lesson do not.
+fn needs_no_frame(state: &State, input: Input<'_>) -> bool {
+    let is_in_lab = match state.screens.top() {
+        Screen::Lab(_) => true,
+        Screen::Overlay(_) => matches!(state.screens.full(), Screen::Lab(_)),
+        _ => false,
+    };
+    let ignores_layout = match input {
+        Input::Key(key) => {
+            matches!(key.code, KeyCode::Char(_) | KeyCode::Enter | KeyCode::Left | KeyCode::Right)
+        }
+        Input::MenuItem(_) | Input::Setup(_) => true,
+    };
+    is_in_lab && ignores_layout
 }
 
 /// Like [`press`], but faster, for tests that need no screen. Scrolling and clicks depend on the last frame.

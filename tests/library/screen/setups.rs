@@ -2,7 +2,8 @@
 //!
 //! A set-up names its goal and not a number of phases, so that it still holds when `→` stops at other places.
 
-use super::driver::press;
+use super::driver::{press, press_without_frames};
+use crate::common::tier::is_small;
 use synod::model::{Activity, Facts, RequestStatus};
 use synod::tui::app::State;
 
@@ -20,6 +21,8 @@ pub fn play(state: &mut State, name: &str) {
         _ => panic!("there is no set-up <{name}>"),
     };
 
+    // None of these keys reads a frame.
+    let press: fn(&mut State, &str) = if is_small() { press_without_frames } else { press };
     press(state, first_keys);
     for _ in 0..MAX_PHASES {
         if is_reached(&state.screens.lab().unwrap().facts) {

@@ -7,7 +7,7 @@
 //!
 //! | Where | Tour | Free play | Impatient play |
 //! |---|---|---|---|
-//! | `cargo test` | A sample | 8 runs | 4 runs |
+//! | `cargo test` | A sample | 2 runs | 1 run |
 //! | `.ci/run` | Every single fault | 400 runs, in which every rule must apply | 80 runs |
 //! | The soak | Also pairs of faults at other sizes, and the other protocols | 2,000 runs | 1,000 runs |
 //!
@@ -16,7 +16,7 @@
 
 use crate::common::random::Rng;
 use crate::common::seeds::Seed;
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, by_size, in_parallel};
 use crate::screen::harness::NARROW;
 use findings::Findings;
 use synod::i18n::Language;
@@ -139,8 +139,8 @@ impl Setting {
 
 #[test]
 fn a_sample_of_faults_leaves_the_screen_consistent() {
-    for protocol in HOME_LABS {
-        Setting::large(protocol).walk(211);
+    for protocol in HOME_LABS.thin(2) {
+        Setting::large(protocol).walk(by_size(631, 211));
     }
 }
 

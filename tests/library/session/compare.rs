@@ -3,6 +3,7 @@
 
 use crate::common::program;
 use crate::common::sessions::session;
+use crate::common::tier::Thin;
 use crate::session::twin::{FORGOTTEN, holds, read, twin, with_twin};
 use std::path::Path;
 use synod::catalog;
@@ -123,7 +124,7 @@ fn the_first_difference_is_the_effect_of_the_bug() {
 #[test]
 fn the_correct_twin_of_every_bug_differs_and_violates_nothing() {
     for entry in catalog::PROTOCOLS {
-        for bug in entry.profile.bugs() {
+        for bug in entry.profile.bugs().thin(3) {
             let session = transcript(entry.profile.name, bug.name);
             let cursor = session.history().cursor();
             let earliest = twin(&session).first_differences(cursor).earliest().map(|first| first.moments.0);

@@ -2,7 +2,7 @@
 
 use crate::common::sessions::{session, session_after};
 use crate::common::stopwatch::Stopwatch;
-use crate::common::tier::{by_tier, is_in_time};
+use crate::common::tier::{Thin, by_tier, is_in_time};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use synod::session::complete::{Suggestion, complete};
@@ -93,7 +93,7 @@ proptest! {
     fn every_suggested_command_is_accepted(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
         let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         wander(&mut session, &moves);
-        for line in all_lines(&session) {
+        for line in all_lines(&session).thin(3) {
             let done = run(&mut fork(&session), &line);
             prop_assert!(has_run(&done, &session), "{}: {:?}\n{}", line, done, session.script());
         }

@@ -3,7 +3,7 @@
 use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::common::sessions::{session, session_from_script};
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use synod::i18n::Language;
@@ -253,7 +253,9 @@ fn the_figures_of_the_paper_get_a_run_with_the_default_options() {
         ("nodes=5", "n1 1,3; n2 1,3; n3 1,3; n4 1,3; n5 1,3"),
         ("nodes=5", "n1 1,2,4 down; n2 1,3; n3 1,3; n4 1,3; n5 1,3 term=5 leader"),
         ("nodes=5", "n1 1,2,4 leader; n2 1,2,4; n3 1,2,4; n4 1; n5 1,3"),
-    ] {
+    ]
+    .thin(2)
+    {
         assert!(is_confirmed(cluster, given), "{given}");
         assert!(!answer(cluster, given).contains("batch"), "{given}");
     }

@@ -1,6 +1,6 @@
 //! Paxos as exercises pose it: separate proposers, given ballots, and several messages in one command.
 
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::explain::explanations::{output, play, run, shows};
 use synod::search::{self, Search, SearchEnd};
 use synod::session::{CommandError, Session};
@@ -92,7 +92,7 @@ fn a_search_allows_a_given_round_and_asks_no_acceptor() {
 #[test]
 fn given_states_have_the_same_verdicts_as_with_combined_roles() {
     let proposals = ["promised=4", "1:red", "2:blue", "3:red", "4:blue"];
-    for number in 0..125 {
+    for number in (0..125).thin(7) {
         let [first, second, third] = [1, 5, 25].map(|place| proposals[number / place % 5]);
         let given = format!("given n1 {first}; n2 {second}; n3 {third}");
         let [mut combined, mut separate] = ["paxos nodes=3", CLUSTER]

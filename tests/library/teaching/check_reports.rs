@@ -1,5 +1,6 @@
 //! What `synod check` prints.
 
+use crate::common::tier::Thin;
 use crate::teaching::edits::{changed, run};
 use synod::i18n::Language;
 use synod::session::{Session, describe};
@@ -48,7 +49,7 @@ fn a_text_may_be_missing_in_a_draft_but_an_unreadable_file_is_an_error() {
 
 #[test]
 fn the_caret_is_aligned_after_wide_characters_and_in_long_lines() {
-    for before in [String::new(), "当选了".into(), "一".repeat(200)] {
+    for before in [String::new(), "当选了".into(), "一".repeat(200)].thin(2) {
         let value = format!("任期 {before}{{{{ n1.rol }}}}{}，", "b".repeat(200));
         let text = changed("任期 {{ n1.current_term }}，", &value);
         let (_, _, err) = run(&[("a.toml", &text)], &["a.toml"]);

@@ -1,7 +1,7 @@
 //! A search for any name of a concept, or for a question about it, finds the lesson that teaches it.
 
 use crate::common::program::run;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use synod::i18n::Language;
 use synod::teaching::lesson::library;
 
@@ -197,7 +197,7 @@ fn every_lesson_is_found_by_its_title_and_its_questions_in_both_languages() {
     let subjects: toml::Table = include_str!("../../../assets/curriculum/index.toml").parse().unwrap();
     assert_eq!(subjects.len(), library().len());
 
-    for card in library() {
+    for card in library().thin(3) {
         for language in Language::all() {
             let questions = subjects[&card.id][language.code()].as_array().unwrap();
             assert!(!questions.is_empty(), "{}", card.id);

@@ -7,7 +7,7 @@
 use super::Results;
 use super::runs::{self, Run};
 use crate::common::random::Rng;
-use crate::common::tier::{FULL, by_tier};
+use crate::common::tier::{FULL, Thin, by_tier};
 use crate::screen::driver::press_without_frames;
 use crate::screen::harness::{App, app, lab, session, until_quiet};
 use crate::screen::picture::overview::argument;
@@ -272,7 +272,7 @@ fn conclude(results: &Results, expected: &[&str]) {
 /// Checks random runs. The texts in `expected` must occur in the full tier, so that the test cannot pass vacuously.
 fn refute(protocol: &str, count: u64, expected: &[&str]) {
     let mut results = Results::default();
-    for seed in runs::seeds(count) {
+    for seed in runs::seeds(count).thin(3) {
         let random = &mut Rng(seed);
         let mut audit = Audit::new(Run::random(protocol, seed, random).session, &mut results);
         for number in 0..ACTIONS {
@@ -356,7 +356,7 @@ fn the_hints_that_guide_a_newcomer_do_what_they_say() {
 fn the_overlap_and_the_clients_are_true_whichever_promises_are_lost() {
     for protocol in ["paxos", "multi-paxos"] {
         let mut results = Results::default();
-        for lost in ["n1", "n2", "n3", "n1,n2"] {
+        for lost in ["n1", "n2", "n3", "n1,n2"].thin(2) {
             let chosen = ["kill n3", "request n1 X", "request n1 Z", "settle", "restart n3", "request n3 Y"];
             let mut audit = Audit::new(session(protocol, &[], &chosen), &mut results);
             let drop = format!("drop {lost}>n3 promise");

@@ -1,5 +1,6 @@
 //! What a reload of the web page keeps of missions, and of a lesson from a link or a file.
 
+use crate::common::tier::Thin;
 use crate::screen::app::browser::home;
 use crate::screen::app::touch::tap;
 use crate::screen::driver::press;
@@ -26,7 +27,7 @@ fn a_reload_stays_in_a_mission_and_keeps_the_place_in_the_course() {
     let folder = tempdir().unwrap();
     let mut state = home(&folder);
     address::open(&mut state, "one-server");
-    for mission in missions() {
+    for mission in missions().thin(3) {
         let page = format!("{}/{}", mission.lesson.id, mission.task);
         address::open(&mut state, &page);
         press(&mut state, "tab");

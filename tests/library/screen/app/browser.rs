@@ -1,5 +1,6 @@
 //! What the web page needs: addresses, saved settings, screen reader text, files, clicks and narrow windows.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{new_state, rows, session};
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
@@ -235,7 +236,7 @@ fn a_link_that_is_cut_off_anywhere_opens_what_is_left_or_names_that_cause() {
     let link = "lab=cluster raft nodes=3 format=5\nfire n1 election\nat 12ms\ndeliver n1>n2 vote\n";
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
-    for end in "lab=c".len()..link.len() {
+    for end in ("lab=c".len()..link.len()).thin(5) {
         address::open(&mut state, "");
         address::open(&mut state, &link[..end]);
         let has_notice = state.notice.is_some() || state.screens.lab().unwrap().notice.is_some();

@@ -1,5 +1,6 @@
 //! Killing and restarting nodes, and what becomes of their messages.
 
+use crate::common::tier::Thin;
 use crate::screen::app::touch::{open, tap};
 use crate::screen::controls::footer::footer_cells;
 use crate::screen::driver::press;
@@ -10,7 +11,7 @@ use synod::model::Event;
 
 #[test]
 fn r_restarts_the_node_that_is_down() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(entry.profile.name, "2 k 4 k r 3");
         assert_eq!(lab(&app).facts.down().to_string(), "n2", "the selected node comes first");
         assert!(footer_cells(&app, (120, 30)).concat().contains("r restart n2"));
@@ -39,7 +40,7 @@ fn a_second_k_leaves_a_proposal_with_one_acceptor() {
 
 #[test]
 fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
-    for victim in ["2", "3", "4", "5"] {
+    for victim in ["2", "3", "4", "5"].thin(4) {
         let mut app = home_lab("raft", &format!("→ {victim} k"));
         for _ in 0..6 {
             let selected = lab(&app).selected_message().unwrap().clone();

@@ -1,6 +1,6 @@
 //! The keys in the lab's footer, and the answer to a key that does nothing.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::course::missions;
 use crate::screen::driver::press;
 use crate::screen::harness::{
@@ -50,7 +50,7 @@ pub fn footer_cells(app: &App, (columns, rows): (u16, u16)) -> Vec<String> {
 
 #[test]
 fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
-    for entry in sample(PROTOCOLS, 2) {
+    for entry in sample(PROTOCOLS, 2).thin(2) {
         let mut app = home_lab(entry.profile.name, "");
         let mut columns = BTreeMap::new();
         for keys in ["", "→ →", "space", "k", "2", "r", "x [in the minority]", "p", "p", "a", "esc", "u"]
@@ -58,7 +58,7 @@ fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
             press(&mut app, keys);
             for language in [Language::Zh, Language::En] {
                 app.language = language;
-                for size in [(40, 12), NARROW, (120, 30)] {
+                for size in [(40, 12), NARROW, (120, 30)].thin(2) {
                     let footer = footer_cells(&app, size);
                     assert!(column_of("u", &footer).is_some() || size.0 < 80, "{}", footer.concat());
 
@@ -136,7 +136,7 @@ fn assert_footer_has(app: &mut App, widths: &[u16], keys: &[&str]) {
 
 #[test]
 fn the_footer_offers_a_restart_while_any_node_is_down() {
-    for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4")] {
+    for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4")].thin(2) {
         let mut app = home_lab(protocol, keys);
         assert_footer_has(&mut app, &[80], &["→", "space", "u", "1-5", "k", "c", "r", "?"]);
         assert_footer_has(&mut app, &[99, 100, 120], &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"]);
@@ -176,7 +176,8 @@ fn asking_for_an_offer_fails_where_there_is_none() {
 
 #[test]
 fn the_victim_keeps_its_name_beside_the_restart() {
-    for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4"), ("two-phase-commit", "2 k 3")]
+    for (protocol, keys) in
+        [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4"), ("two-phase-commit", "2 k 3")].thin(3)
     {
         let mut app = home_lab(protocol, keys);
         let victim = lab(&app).selection.node;
@@ -189,7 +190,7 @@ fn the_victim_keeps_its_name_beside_the_restart() {
 
 #[test]
 fn the_offer_of_a_hint_leaves_the_restart() {
-    for keys in ["→*3 1 k 2 k 4 k", "→*3 1 k 2 k 4 k 3"] {
+    for keys in ["→*3 1 k 2 k 4 k", "→*3 1 k 2 k 4 k 3"].thin(2) {
         let mut app = missions::open("stop-writes", Language::En);
         press(&mut app, keys);
         ask_for_offer(&mut app);
@@ -211,7 +212,7 @@ fn from_120_columns_the_footer_names_the_way_out() {
 #[test]
 fn two_blanks_stand_before_every_key_at_every_width() {
     for (protocol, keys) in
-        [("raft", ""), ("raft", "→*3 k →*3"), ("paxos", "→ 1 k 4"), ("raft", "→*3 k →*3 w enter")]
+        [("raft", ""), ("raft", "→*3 k →*3"), ("paxos", "→ 1 k 4"), ("raft", "→*3 k →*3 w enter")].thin(3)
     {
         let mut app = home_lab(protocol, keys);
         for language in [Language::En, Language::Zh] {

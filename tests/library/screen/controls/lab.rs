@@ -1,6 +1,6 @@
 //! The lab on the screen: keys and clicks in, text out.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{
     App, app, assert_screen_snapshot, lab, new_state, rows, screen, screen_buffer, session,
@@ -164,7 +164,7 @@ fn rare_panes_open_over_the_right_column_and_close_with_esc() {
 
 #[test]
 fn tab_visits_every_pane() {
-    for size in SIZES {
+    for size in SIZES.thin(3) {
         let mut app = led(&["request n1 x"]);
         let _ = screen(&mut app, size);
         for pane in [Pane::Explanation, Pane::Nodes, Pane::Timeline, Pane::InFlight] {
@@ -203,7 +203,9 @@ fn skipping_continues_or_says_what_is_missing() {
         (&["request n1 x", "step 3"][..], "The cluster is idle. Press c"),
         (&["crash n2,n3,n4"][..], "3 of 5 nodes, and at most 2 are connected"),
         (&["request n1 x", "hold n1>n2 append"][..], "Select it and press space to deliver it"),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = led(lines);
         for _ in 0..20 {
             let (step, notice) = (lab(&app).facts.step, lab(&app).facts.messages.len());

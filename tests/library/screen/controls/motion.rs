@@ -1,7 +1,7 @@
 //! `→` and `space` show what they do, and the run does not depend on that.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::key;
 use crate::screen::harness::{App, NARROW, WIDE, home_lab, lab, render, rows};
 use std::time::Duration;
@@ -29,7 +29,7 @@ fn changes<T: PartialEq>(values: impl Iterator<Item = T>) -> usize {
 
 #[test]
 fn votes_travel_and_are_counted_one_by_one() {
-    for size in [NARROW, WIDE] {
+    for size in [NARROW, WIDE].thin(2) {
         let mut app = home_lab("raft", "→ →");
         app.size = size;
         let (frames, time) = frames_after(&mut app, "→");
@@ -46,7 +46,7 @@ fn votes_travel_and_are_counted_one_by_one() {
 
 #[test]
 fn a_step_moves_in_every_protocol_unless_motion_is_off() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         let mut app = home_lab(entry.profile.name, "→");
         app.size = NARROW;
         let (frames, time) = frames_after(&mut app, "space");

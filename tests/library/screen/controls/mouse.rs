@@ -1,5 +1,6 @@
 //! Menus, named keys and the toolbar under the mouse.
 
+use crate::common::tier::Thin;
 use crate::screen::app::touch::open;
 use crate::screen::controls::lab::click;
 use crate::screen::driver::{menu, press};
@@ -44,7 +45,7 @@ fn assert_items_stay(state: &mut State, keys: &str) -> usize {
 #[test]
 fn pointing_selects_an_item_of_a_lab_menu_and_moves_none() {
     // `↑` goes to the last item, which scrolls a long menu.
-    for keys in ["N", "x", "v ↑", "b", "f ↑", "N [Options] ↑"] {
+    for keys in ["N", "x", "v ↑", "b", "f ↑", "N [Options] ↑"].thin(3) {
         for (size, language) in SIZES.into_iter().zip([Language::En, Language::Zh, Language::En]) {
             let mut app = home_lab("raft", "");
             (app.size, app.language) = (size, language);

@@ -2,7 +2,7 @@
 
 use crate::common::options;
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::app::touch::tap;
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{
@@ -70,7 +70,7 @@ fn a_slow_message_arrives_when_it_is_due_and_after_earlier_timers() {
 
 #[test]
 fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(5) {
         let mut app = five_node_lab(entry.profile.name, "x [Lose 20%]");
         assert!(narrow_screen(&mut app).contains("The network now loses 20% of new messages"));
 
@@ -93,7 +93,7 @@ fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
 #[test]
 fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
     let faults = |app: &App| (is_cut(app), lab(app).facts.slow_links.len(), lab(app).loss());
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(
             entry.profile.name,
             "x [Slow down] x [Lose 20%] x [in the majority] `:slow n2>n3 90ms` enter",
@@ -132,7 +132,9 @@ fn a_phase_finds_a_timeout_that_is_far_off_or_up_to_chance() {
         "`:timeouts n3=30..110` enter",
         "`:timeouts n3=20..300` enter",
         "`:cut n1>n3` enter",
-    ] {
+    ]
+    .thin(3)
+    {
         let text = narrow_screen(&mut home_lab("raft", &format!("<elect-leader> → {fault} →")));
         assert!(text.contains("n3 starts an election"), "{fault:?}: {text}");
     }
@@ -147,7 +149,9 @@ fn two_keys_put_the_driver_in_the_minority_and_two_more_heal() {
         ("passive", "Primary n1"),
         ("active", "n1"),
         ("two-phase-commit", "Coordinator n1"),
-    ] {
+    ]
+    .thin(3)
+    {
         // The selected node is another one.
         let mut app = five_node_lab(protocol, "→*3 3 x");
         let first = labels(&app).remove(0);
@@ -269,7 +273,7 @@ fn one_group_in_a_whole_network_adds_no_step() {
 fn a_ready_made_partition_leaves_a_running_majority_if_enough_nodes_are_up() {
     let raft = ["2 k", "3 k", "4 k", "5 k"].map(|keys| ("raft", keys));
     let paxos = ["1 k", "2 k", "3 k"].map(|keys| ("paxos", keys));
-    for (protocol, keys) in raft.into_iter().chain(paxos) {
+    for (protocol, keys) in raft.into_iter().chain(paxos).thin(3) {
         let mut app = home_lab(protocol, &format!("→*3 {keys}"));
         let driver = node(if protocol == "raft" { 1 } else { 4 });
         for (item, has_driver) in [("in the minority", false), ("in the majority", true)] {

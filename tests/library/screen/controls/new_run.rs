@@ -1,7 +1,7 @@
 //! The menu for a new run: starting over, other clusters, and the prepared situations.
 
 use crate::common::folders::paths_in;
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::app::touch::{open, tap};
 use crate::screen::driver::{item_index, item_key, labels, press};
 use crate::screen::harness::{NARROW, five_node_lab, home_lab, lab, screen, screen_prose};
@@ -12,7 +12,7 @@ use synod::session::Session;
 
 #[test]
 fn two_keys_start_over() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         let fresh = home_lab(entry.profile.name, "");
         let app = home_lab(entry.profile.name, "→*3 N enter");
         assert!(
@@ -25,7 +25,7 @@ fn two_keys_start_over() {
 
 #[test]
 fn the_four_classic_situations_take_two_keys_in_every_lab() {
-    for entry in sample(PROTOCOLS, 2) {
+    for entry in sample(PROTOCOLS, 2).thin(2) {
         for label in ["Split vote", "Log repair", "Figure 8", "Two proposers compete"] {
             let mut app = home_lab(entry.profile.name, "→ N");
             let digit = item_key(&app, label).unwrap();
@@ -100,7 +100,7 @@ fn the_list_of_protocols_opens_at_the_one_that_was_named() {
 
 #[test]
 fn a_new_run_can_have_any_size() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         let mut app = home_lab(entry.profile.name, "");
         for nodes in sample([1, 9, 2, 3, 4, 5, 6, 7, 8], 3) {
             press(&mut app, &format!("N [number of nodes] [{nodes} node] → →"));
@@ -140,7 +140,7 @@ fn starting_over_leaves_an_older_format_behind() {
 #[test]
 fn the_digits_of_new_run_mean_the_same_in_every_lab() {
     const FIRST: [&str; 3] = ["Start over", " nodes", "or another protocol"];
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         for keys in ["N", "N [number of nodes] [3 nodes] N", "`:cluster nodes=4` enter N"] {
             let labels = labels(&home_lab(entry.profile.name, keys));
             assert!(labels.iter().zip(FIRST).all(|(label, part)| label.contains(part)), "{labels:?}");
@@ -160,7 +160,7 @@ fn a_situation_opens_with_one_instruction() {
 #[test]
 fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
     for (protocol, keys) in
-        [("raft", "N [Split vote]"), ("raft", "N [Figure 8]"), ("passive", "N [Split brain]")]
+        [("raft", "N [Split vote]"), ("raft", "N [Figure 8]"), ("passive", "N [Split brain]")].thin(3)
     {
         let (mut app, mut fired) = (home_lab(protocol, keys), 0);
         while lab(&app).session.history().has_future() {

@@ -1,5 +1,6 @@
 //! The palette, which finds actions, questions, situations and lessons.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{App, assert_shows, home_lab, lab};
 use synod::i18n::Language;
@@ -65,7 +66,7 @@ fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
 #[test]
 fn an_action_that_matches_comes_before_lessons() {
     for (query, start) in
-        [("crash a node", "kill n1"), ("isolate the leader", "Isolate n1"), ("prevote", "prevote=on")]
+        [("crash a node", "kill n1"), ("isolate the leader", "Isolate n1"), ("prevote", "prevote=on")].thin(3)
     {
         let (_, first) = first_found("raft", "<elect-leader>", query);
         assert!(first.starts_with(start), "{query}: {first}");

@@ -1,7 +1,7 @@
 //! Stepping by phase, in runs with random faults.
 
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, sample};
+use crate::common::tier::{Thin, by_tier, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, five_node_lab, holds, home_lab, lab, screen};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
@@ -81,7 +81,7 @@ fn check_phase(app: &mut App, context: &str) {
 fn a_phase_delivers_its_stragglers_but_not_its_replies_and_replays_the_same() {
     const KEYS: [&str; 12] =
         ["c enter", "space", "space*3", "d", "t", "1 k", "1 r", "2 k", "2 r", "3", "x enter", "3 c enter"];
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         for seed in 0..by_tier(1, 40) {
             let (mut random, mut app) = (Rng(seed), home_lab(entry.profile.name, ""));
             let mut context = format!("{} ", entry.profile.name);
@@ -120,7 +120,9 @@ fn a_round_that_cannot_advance_says_what_is_missing() {
             "are blocked in transaction 1 at least until the coordinator restarts",
         ),
         ("passive", "3 k 1 c enter → →", "n3 is down."),
-    ] {
+    ]
+    .thin(3)
+    {
         let said = notice(&five_node_lab(protocol, keys));
         assert!(said.contains(missing), "{protocol}: {said}");
     }
@@ -222,7 +224,7 @@ fn raft_elects_a_leader_in_three_phases_and_answers_a_write_in_two() {
 
 #[test]
 fn a_write_is_answered_within_four_phases_whatever_is_in_flight() {
-    for steps in sample(0..24, 6) {
+    for steps in sample(0..24, 6).thin(2) {
         let mut app = home_lab("raft", &format!("<elect-leader> space*{steps} c enter"));
         let is_waiting = |app: &App| {
             lab(app).facts.clients.newest_first().any(|(_, it)| matches!(it.status, RequestStatus::Pending))
@@ -238,7 +240,7 @@ fn a_write_is_answered_within_four_phases_whatever_is_in_flight() {
 
 #[test]
 fn every_protocol_serves_a_request_within_six_phases() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         // Raft opens with an election instead of a request.
         let keys = if entry.profile.name == "raft" { "→*3 c enter → →" } else { "→*6" };
         let app = home_lab(entry.profile.name, keys);

@@ -1,5 +1,6 @@
 //! Playing a run: its speed, its automatic writes, and faults while it plays.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, home_lab, lab, pass_quarters, screen};
 use synod::catalog::PROTOCOLS;
@@ -31,7 +32,7 @@ fn confirmed(app: &App) -> usize {
 
 #[test]
 fn writes_keep_arriving_while_the_run_plays() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         let mut app = home_lab(entry.profile.name, "p");
         pass_quarters(&mut app, 130);
         let takes_one = entry.profile.liveness.is_single_decree;
@@ -47,7 +48,7 @@ fn writes_keep_arriving_while_the_run_plays() {
 
 #[test]
 fn the_logs_move_while_nodes_are_killed_restarted_and_cut_off() {
-    for protocol in ["raft", "multi-paxos"] {
+    for protocol in ["raft", "multi-paxos"].thin(2) {
         let mut app = home_lab(protocol, "p");
         for keys in ["", "k", "1 r", "x [in the majority]", "x [Heal]"] {
             let before = confirmed(&app);

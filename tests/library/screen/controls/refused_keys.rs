@@ -1,5 +1,6 @@
 //! The `enter` that follows `c` or `x` out of habit, when that key was refused.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::moves;
 use crate::screen::course::shared_keys::exercises;
@@ -30,7 +31,7 @@ fn one_enter_after_a_refused_request_keeps_the_reason_and_the_run() {
 #[test]
 fn enter_delivers_after_any_other_input() {
     let step = lab(&home_lab("raft", NO_SERVER)).facts.step;
-    for keys in ["c 2 enter", "c ↓ enter", "c z enter", "z enter", "t enter", "c space"] {
+    for keys in ["c 2 enter", "c ↓ enter", "c z enter", "z enter", "t enter", "c space"].thin(3) {
         assert_eq!(lab(&home_lab("raft", &format!("{NO_SERVER} {keys}"))).facts.step, step + 1, "{keys}");
     }
 

@@ -1,5 +1,6 @@
 //! Where a request goes, and what its client is told.
 
+use crate::common::tier::Thin;
 use crate::screen::app::touch::{open, tap};
 use crate::screen::driver::press;
 use crate::screen::harness::{
@@ -11,7 +12,7 @@ use synod::model::Event;
 
 #[test]
 fn a_request_goes_to_the_leader_unless_the_user_insists() {
-    for (protocol, keys) in [("raft", "<elect-leader>"), ("passive", ""), ("two-phase-commit", "")] {
+    for (protocol, keys) in [("raft", "<elect-leader>"), ("passive", ""), ("two-phase-commit", "")].thin(3) {
         let mut app = home_lab(protocol, &format!("{keys} 3 c"));
         assert!(screen(&mut app, NARROW).contains("n3 would reject a request now, so this one goes to n1."));
         press(&mut app, "enter");

@@ -2,6 +2,7 @@
 
 use crate::common::random::Rng;
 use crate::common::sessions::session_from_script;
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, assert_shows, lab, session};
 use std::time::Duration;
@@ -22,7 +23,7 @@ fn finish_search(app: &mut App) {
 
 #[test]
 fn a_key_stops_the_search_of_a_view_which_otherwise_prints_the_same_as_a_script() {
-    for view in ["dead-end", "outcomes"] {
+    for view in ["dead-end", "outcomes"].thin(2) {
         let run = session("paxos", &["own-value"], &["propose n1 X", "settle"]);
         let expected = printed(&run, view);
         let mut app = app(run, Language::En);

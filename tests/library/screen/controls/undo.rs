@@ -1,7 +1,7 @@
 //! `u`, and the future that is kept after going back.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::app::touch::{open, panel, tap, text};
 use crate::screen::driver::press;
 use crate::screen::harness::{
@@ -169,7 +169,7 @@ fn every_kind_of_key_is_undone_with_its_headline() {
 
 #[test]
 fn an_undone_kill_is_not_replayed() {
-    for keys in ["k u → →", "k u space space", "k u u →*3", "k u n", "k u p"] {
+    for keys in ["k u → →", "k u space space", "k u u →*3", "k u n", "k u p"].thin(3) {
         let mut app = five_node_lab("paxos", "→ →");
         act(&mut app, keys);
         assert!(lab(&app).facts.step > 6 && lab(&app).facts.down().is_empty(), "{keys:?}");
@@ -199,7 +199,7 @@ fn the_old_future_has_a_name_only_where_the_status_line_has_one() {
 
 #[test]
 fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         let mut app = home_lab(entry.profile.name, "→ →");
         let old_future = place(&app);
         press(&mut app, "← k");
@@ -254,7 +254,7 @@ fn a_saved_run_keeps_its_last_wait_after_a_later_run_was_undone() {
 
 #[test]
 fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
-    for size in [NARROW, WIDE] {
+    for size in [NARROW, WIDE].thin(2) {
         let mut app = home_lab("raft", "<elect-leader> k ← c enter → → ← ← t f [Timeline]");
         let shown = screen(&mut app, size);
         assert!(shown.lines().next().unwrap().contains("branch-3"), "{shown}");
@@ -298,7 +298,7 @@ fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
 
 #[test]
 fn a_reopened_run_continues_as_the_open_one() {
-    for keys in ["k u", "k u u", "c enter → k u*3", "x [in the minority] u", "k ←", "← k u"] {
+    for keys in ["k u", "k u u", "c enter → k u*3", "x [in the minority] u", "k ←", "← k u"].thin(3) {
         let mut open = home_lab("raft", &format!("<elect-leader> → {keys}"));
         let (saved, _) = Session::from_script(&lab(&open).session.script()).unwrap();
         let mut reopened = crate::screen::harness::app(saved, Language::En);

@@ -1,6 +1,6 @@
 //! In an exercise, messages are selected on their arrows: by keys, by a click and by a tap.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::app::touch::{picture, tap};
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
@@ -41,7 +41,7 @@ fn click(state: &mut State, message: u64) {
 
 #[test]
 fn a_click_or_a_tap_selects_an_arrow_and_a_second_one_delivers_it() {
-    for size in [NORMAL, RING, PHONE] {
+    for size in [NORMAL, RING, PHONE].thin(3) {
         let mut state = campaign();
         let last = page(&state).deliverable().last().unwrap().id;
         for is_delivered in [false, true] {

@@ -1,6 +1,6 @@
 //! The learner sees the result of each move of an exercise, can start over, and takes the exam question only by choice.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
@@ -155,6 +155,7 @@ fn the_longest_exercise_of_the_course_keeps_its_instructions_and_aims() {
 fn an_exercise_is_not_won_by_a_state_that_only_looks_like_its_solution() {
     for (id, task, keys) in
         [("raft-election", "step-down", "→ 2 t →"), ("kill-a-leader", "riddle", "1 t → space 3 k 4 k 5 k")]
+            .thin(2)
     {
         let mut state = open(id, task);
         press(&mut state, keys);

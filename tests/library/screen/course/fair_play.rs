@@ -6,7 +6,7 @@
 
 use crate::common::random::Rng;
 use crate::common::seeds::{Seed, Tally};
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_size, by_tier, in_parallel};
 use crate::screen::course::missions::solutions;
 use player::{Outcome, Player};
 use rule::Rule;
@@ -188,7 +188,8 @@ fn runs_or(usual: u64) -> u64 {
 
 #[test]
 fn a_sample_of_lessons_is_fair() {
-    play_all(&["one-server", "golf-three-candidates"], |_| true, 2);
+    let ids = Vec::from_iter(["one-server", "golf-three-candidates"].thin(2));
+    play_all(&ids, |_| true, by_size(1, 2));
 }
 
 #[test]

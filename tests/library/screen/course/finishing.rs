@@ -1,6 +1,6 @@
 //! A finished lesson looks finished on every page of progress, and a wrong guess costs nothing.
 
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::app::touch;
 use crate::screen::course::lesson::{NORMAL, screen};
 use crate::screen::course::progress::{after, ids, skip_to_end};
@@ -183,7 +183,7 @@ fn whichever_lesson_is_finished_last_says_that_the_course_is_complete() {
     let others: Vec<_> =
         ids(&["agree", "raft", "paxos"]).into_iter().filter(|id| *id != "raft-commit").collect();
     for (language, text) in
-        [(Language::En, "The course is complete: "), (Language::Zh, "主线课程已全部学完：")]
+        [(Language::En, "The course is complete: "), (Language::Zh, "主线课程已全部学完：")].thin(2)
     {
         for (finished, is_complete) in [(&others[1..], false), (&others[..], true)] {
             let mut state = after(finished, language);

@@ -1,6 +1,6 @@
 //! Every exercise and mission of the course, played by a learner who holds one key or presses only what the screen names.
 
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, moves, open, page};
 use crate::screen::course::missions::solutions;
@@ -231,7 +231,9 @@ fn no_goal_is_ticked_by_a_forbidden_move_or_after_it() {
             "1 r k 2 t →*6 3 t → →",
             "○ n3 is the leader. (true, but after the mistake) ✗ n1",
         ),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut state = open(id, task);
         assert!(loses(&mut state, keys));
         let seen = screen(&mut state, (120, 36)).join(" ");

@@ -1,5 +1,6 @@
 //! The generated texts of a lesson's page use no term that the course has yet to introduce.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
@@ -37,7 +38,7 @@ fn one_scheme_is_shown_and_the_learner_breaks_the_other_before_seeing_a_ballot_o
 
 #[test]
 fn the_first_exercise_numbers_no_command_because_its_cards_leave_one_out() {
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let (seen, _) = play("one-server", "you-decide", "space ↓ space → →", language);
         assert!(seen.contains("n1 applies ×2") || seen.contains("n1 应用 ×2"), "{seen}");
         for number in ["command 2", "command 3", "第 2 条", "第 3 条"] {

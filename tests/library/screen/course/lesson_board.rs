@@ -1,6 +1,6 @@
 //! Lessons show the lab's round tracker and node table, one part at a time, and give no answer away.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
 use std::time::Duration;
@@ -58,7 +58,7 @@ fn the_indexes_that_a_text_names_are_columns() {
     let seen = text("raft-commit", "match-index", "", NORMAL);
     assert!(seen.lines().any(|row| row.contains("matchIndex") && row.contains("index 1")), "{seen}");
 
-    for (keys, next) in [("", "3"), ("space space", "2"), ("space*3", "3")] {
+    for (keys, next) in [("", "3"), ("space space", "2"), ("space*3", "3")].thin(3) {
         let seen = text("raft-log-repair", "indexes", keys, NORMAL);
         let headings = seen.lines().find(|row| row.contains("index 1")).unwrap();
         let column = columns_of(headings, "nextIndex")[0];

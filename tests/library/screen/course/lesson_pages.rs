@@ -1,5 +1,6 @@
 //! The text of a lesson keeps its place and continues on further pages, and a story puts clients into the picture.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{NORMAL, home, lesson_after, screen};
 use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press;
@@ -135,7 +136,7 @@ fn only_the_key_phrase_of_a_text_a_caption_or_a_conclusion_is_bold() {
 
 #[test]
 fn the_text_begins_at_one_place_throughout_a_lesson() {
-    for (id, size) in [("one-decides", NORMAL), ("quorum", NORMAL), ("raft-replicate", (120, 36))] {
+    for (id, size) in [("one-decides", NORMAL), ("quorum", NORMAL), ("raft-replicate", (120, 36))].thin(3) {
         let mut state = lesson_after(id, 0, "", Language::En);
         let mut places = BTreeSet::new();
         while turn_page(&mut state) {

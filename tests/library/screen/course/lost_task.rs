@@ -1,6 +1,6 @@
 //! A learner who goes astray in an exercise is either told that it is lost, or led to the goal by hints.
 
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::course::lesson::{NORMAL, home, lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::render;
@@ -213,7 +213,7 @@ fn undoing_a_kill_selects_that_node_again() {
         press(&mut state, keys);
         page(&state).runner.facts().down().intersection(page(&state).show.nodes).to_string()
     };
-    for undo in ["u", "←", "R"] {
+    for undo in ["u", "←", "R"].thin(3) {
         assert_eq!(down_after(&format!("→ k {undo} → k")), "n1", "{undo}");
     }
     assert_eq!(down_after("3 k u k"), "n3");

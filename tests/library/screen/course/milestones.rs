@@ -1,6 +1,6 @@
 //! The last page of a lesson of the course: the progress, the rules so far, and the story of a broken rule.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::progress::{after, ids, skip_to_end};
 use crate::screen::driver::press;
@@ -30,7 +30,7 @@ fn a_lesson_ends_with_the_progress_and_the_rules_so_far() {
 #[test]
 fn all_rules_of_a_part_fit_on_one_screen() {
     let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         for lesson in sample(course::route(), 5) {
             let mut app = ending(&lesson.id, &ids(&[lesson.chapter]), language);
             let seen = screen(&mut app, NARROW);

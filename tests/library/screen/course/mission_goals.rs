@@ -1,5 +1,6 @@
 //! The goals of missions: how they are missed, reopened and saved.
 
+use crate::common::tier::Thin;
 use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open, solutions};
@@ -114,7 +115,7 @@ fn window(folder: &Path, is_alone: bool) -> App {
 
 #[test]
 fn a_second_window_that_is_behind_loses_no_goal() {
-    for is_alone in [false, true] {
+    for is_alone in [false, true].thin(2) {
         let folder = tempfile::tempdir().unwrap();
         let [mut ahead, mut behind] = [(); 2].map(|()| window(folder.path(), is_alone));
         press(&mut ahead, "x [in the minority] c enter");
@@ -157,7 +158,7 @@ const ONE_ENDING: &str = "You have reached one ending. Press R";
 
 #[test]
 fn a_mission_that_is_reopened_after_one_ending_reports_no_miss() {
-    for (id, task) in [("paxos-adopt", "half-accepted"), ("raft-figure-8", "mid-write")] {
+    for (id, task) in [("paxos-adopt", "half-accepted"), ("raft-figure-8", "mid-write")].thin(2) {
         let folder = tempfile::tempdir().unwrap();
         let solution = solutions(task).remove(0);
         let (first, second) = solution.split_once(" R ").unwrap();

@@ -2,7 +2,7 @@
 
 use crate::common::random::Rng;
 use crate::common::seeds::Seed;
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::course::lesson::{NORMAL, home};
@@ -198,7 +198,7 @@ fn for_seeds(tasks: &[&str], count: u64, fixed_seed: u64, play: fn(&str, u64)) {
     let first = Seed::new_or(fixed_seed).number;
     let mut seeds = (0..).map(|offset| first.wrapping_add(offset));
     let positions = (0..count).flat_map(|_| tasks).zip(&mut seeds);
-    in_parallel(positions, |(task, seed)| play(task, seed));
+    in_parallel(positions.thin(3), |(task, seed)| play(task, seed));
 }
 
 fn all_tasks() -> Vec<&'static str> {
@@ -353,7 +353,7 @@ fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     assert_shows(&mut app, "", "enter play it");
     assert!(!screen(&mut app, WIDE).contains("enter deliver"));
 
-    for keys in ["2", "L L", "? esc", "Z", "f esc", "u"] {
+    for keys in ["2", "L L", "? esc", "Z", "f esc", "u"].thin(3) {
         assert_eq!(ask(&mut app), Some(MOVE));
         press(&mut app, keys);
         assert!(!matches!(lab(&app).notice, Some(Notice::Offer(_))), "{keys}");

@@ -1,6 +1,6 @@
 //! The missions of the course, played in the lab by keys and by touch.
 
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::lesson::{NORMAL, home, lesson_after};
 use crate::screen::driver::{parse, press, send};
@@ -196,7 +196,9 @@ fn the_rule_stops_the_learners_own_moves() {
     for (task, endings) in [
         ("lose-a-write", ["refuses to vote for n3", "refuses to vote for n2"]),
         ("two-names", ["n5 must propose Momo", "n5 must propose Momo"]),
-    ] {
+    ]
+    .thin(2)
+    {
         for (keys, ending) in solutions(task).iter().zip(endings) {
             let mut app = open(task, Language::En);
             // Going back after the win does not change which moves have won.
@@ -288,7 +290,7 @@ fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
 
 #[test]
 fn going_back_never_leaves_a_later_message_selected() {
-    for keys in ["u", "←", "`:back 3` enter", "`:goto 0` enter", "R"] {
+    for keys in ["u", "←", "`:back 3` enter", "`:goto 0` enter", "R"].thin(3) {
         let mut free_lab = App(home(Language::En));
         synod::tui::lab::update::open(&mut free_lab, synod::catalog::protocol("paxos").unwrap());
         press(&mut free_lab, "c enter");
@@ -305,7 +307,7 @@ fn going_back_never_leaves_a_later_message_selected() {
 #[test]
 fn the_first_question_after_a_mission_says_that_the_run_is_not_the_learners() {
     let phrases = ["another run", "new run", "first run", "another cat", "replay the night", "another bank"];
-    for mission in missions() {
+    for mission in missions().thin(3) {
         let lesson = mission.lesson.lesson();
         let mut seen = String::new();
         for index in lesson.task(&mission.task).unwrap() + 1..lesson.tasks.len() {
@@ -331,7 +333,7 @@ fn a_request_goes_to_the_node_that_was_just_selected() {
 
 #[test]
 fn a_goal_asks_for_a_rewind_only_while_it_needs_one() {
-    for task in ["half-accepted", "mid-write"] {
+    for task in ["half-accepted", "mid-write"].thin(2) {
         let solution = solutions(task).remove(0);
         let (first_try, _) = solution.split_once(" R ").unwrap();
         let mut app = open(task, Language::En);

@@ -1,6 +1,6 @@
 //! Lessons, practice and the home screen use the lab's picture, and it keeps its place throughout a lesson.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::course::lesson::{home, lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::written_row;
@@ -98,7 +98,7 @@ fn only_the_home_screen_of_a_large_terminal_has_a_ring() {
 
 #[test]
 fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
-    for card in sample(library(), 30) {
+    for card in sample(library(), 30).thin(2) {
         let lesson = card.lesson();
         let mut state = lesson_after(&card.id, 0, "", Language::En);
         for size in SIZES {
@@ -138,7 +138,9 @@ fn a_violation_is_named_and_nothing_in_it_is_green() {
             ["✗ violated: a term has two leaders (Election Safety)", "bug.forget-vote.title"],
         ),
         ("paxos-adopt", "own-value", ["✗ violated: two values have won (Agreement)", "bug.own-value.title"]),
-    ] {
+    ]
+    .thin(3)
+    {
         let bug = format!("injected bug: {}", Language::En.catalog().get(parts[1]));
         assert!(screen_reader::screen_reader_lines(&unfocused_at(id, task, Page::Answer)).contains(&bug));
 
@@ -208,6 +210,7 @@ fn the_overlap_below_a_table_names_its_nodes() {
 fn an_induction_is_one_key_behind_its_idea() {
     for (id, task, overlap) in
         [("raft-election-restriction", "complete", "in both: n2"), ("paxos-adopt", "rule", "in both: n3")]
+            .thin(2)
     {
         let mut state = at(id, task, Page::Text);
         assert_shows(&mut state, &[overlap]);
@@ -293,7 +296,7 @@ fn assert_wall_separates(mut state: State, first_side: &[&str], second_side: &[&
 
 #[test]
 fn keys_move_between_shards_only_after_the_question() {
-    for size in SIZES {
+    for size in SIZES.thin(3) {
         let question = picture(&mut at("shards", "ring", Page::Text), size);
         assert!(question.contains("Shard D\n") && !question.contains(['□', '╭']), "{question}");
 
@@ -337,14 +340,16 @@ fn optional_lessons_show_what_their_texts_argue_from() {
         ("price", "takeover", Page::Animation(0), "lacks a confirmed write"),
         ("disturber", "with-write", Page::Animation(1), "n2 t1 +20"),
         ("raft-membership", "overlap", Page::Text, "in both: n2"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_shows(&mut at(id, task, page), &[part]);
     }
 }
 
 #[test]
 fn a_run_that_a_lesson_calls_safe_shows_no_violation_and_no_bug() {
-    for (id, task) in [("empty-disk", "ill"), ("raft-membership", "which-side")] {
+    for (id, task) in [("empty-disk", "ill"), ("raft-membership", "which-side")].thin(2) {
         let seen = picture(&mut unfocused_at(id, task, Page::Answer), SIZES[0]);
         assert!(!seen.contains("violated") && !seen.contains("bug"), "{seen}");
     }
@@ -361,7 +366,7 @@ fn a_violation_is_named_however_tight_the_page_is() {
     ids.extend(sample(library(), 30).map(|card| &*card.id));
 
     let mut checked = 0;
-    for id in ids {
+    for id in ids.thin(3) {
         let mut state = lesson_after(id, 0, "", Language::En);
         while turn_page(&mut state) {
             let spoken = screen_reader::screen_reader_lines(&state);

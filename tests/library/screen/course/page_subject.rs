@@ -1,5 +1,6 @@
 //! A page shows the events and the messages that it is about, and a lesson can leave out or add parts of its picture.
 
+use crate::common::tier::Thin;
 use crate::screen::app::touch;
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lesson_pages::open_source;
@@ -239,7 +240,7 @@ fn a_long_label_is_wrapped() {
 #[test]
 fn a_story_keeps_its_value_its_tiles_and_every_line_of_a_label() {
     let words = ["grants", "nobody", "anything", "whatever"];
-    for count in 1..=words.len() {
+    for count in (1..=words.len()).thin(3) {
         let task = format!(
             "start = ['request n1 balance+=20', 'settle']\nshow = ['role', 'store']\n\
              label = [{{ nodes = ['n1'], text.en = '{}' }}]\n[story]\nvalue.en = '${{}}'",
@@ -284,7 +285,7 @@ fn the_timers_of_compared_runs_have_one_scale() {
 
 #[test]
 fn a_mystery_opens_no_lab_with_the_moves_that_its_exercise_asks_for() {
-    for letter in 'a'..='f' {
+    for letter in ('a'..='f').thin(3) {
         let id = format!("mystery-{letter}");
         let failure = lesson(&id).unwrap().task("failure").unwrap();
         assert!(lesson_after(&id, failure, "tab", Language::En).screens.lab().is_none(), "{id}");

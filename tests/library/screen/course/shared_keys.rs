@@ -1,6 +1,6 @@
 //! Exercises, missions and the lab have the same keys, and a habit from one does no harm in another.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::app::touch::{panel, tap, text};
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::course::lost_task::{after, goal_allowing, moves, open, page};
@@ -118,6 +118,7 @@ fn a_phase_fires_no_timer_and_makes_no_forbidden_move() {
 fn undo_takes_back_a_key_and_the_left_arrow_a_move() {
     for (keys, left) in
         [("u", 1), ("→ u", 2), ("→ ←", 4), ("→ ← u", 2), ("→ u space*3 u", 4), ("→ → u", 5), ("u*3", 0)]
+            .thin(3)
     {
         let state = election(&format!("{CAMPAIGN} {keys}"));
         assert!(page(&state).awaits_action(), "{keys}");
@@ -127,7 +128,7 @@ fn undo_takes_back_a_key_and_the_left_arrow_a_move() {
 
 #[test]
 fn hint_and_rewind_lead_from_the_lab_back_to_the_exercise() {
-    for key in ["H", "R"] {
+    for key in ["H", "R"].thin(2) {
         let shown = |keys: &str| screen(&mut election(&format!("{CAMPAIGN} {keys}")), NORMAL);
         assert_eq!(shown(&format!("tab {key}")), shown(key));
     }

@@ -1,6 +1,6 @@
 //! `H` never plays anything. After the hints it offers the solution, and only `enter` accepts.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::app::touch::{panel, tap};
 use crate::screen::course::lesson::lesson_after;
 use crate::screen::course::lost_task::{after, moves, open, page};
@@ -54,7 +54,7 @@ fn in_every_exercise_and_mission_only_enter_plays_the_solution() {
 
 #[test]
 fn after_a_loss_or_from_the_lab_the_solution_is_only_offered_too() {
-    for keys in ["space space", "tab H"] {
+    for keys in ["space space", "tab H"].thin(2) {
         let mut state = open("one-server", "you-decide");
         after(&mut state, keys);
         assert!(ask_for_every_hint(&mut state).contains(OFFER));
@@ -64,7 +64,7 @@ fn after_a_loss_or_from_the_lab_the_solution_is_only_offered_too() {
 #[test]
 fn any_other_key_ends_the_offer_and_enter_delivers_again() {
     // tmux sends `esc` and a quick `enter` as `alt-enter`.
-    for keys in ["esc", "↓", "Z", "u", "L L", "? esc", "alt-enter"] {
+    for keys in ["esc", "↓", "Z", "u", "L L", "? esc", "alt-enter"].thin(4) {
         let mut state = open("quorum", "witness");
         assert!(after(&mut state, "H H H").contains(OFFER));
         assert!(!after(&mut state, keys).contains("watch the solution"), "{keys}");

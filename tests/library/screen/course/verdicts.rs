@@ -1,7 +1,7 @@
 //! Answers and their verdicts in a lesson, and the help that a page gives with its marks and hints.
 
 use crate::common::program::run;
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::app::touch::{self, panel, text};
 use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press;
@@ -76,7 +76,8 @@ fn a_right_answer_is_green() {
 
 #[test]
 fn a_hint_needs_no_shift() {
-    for address in ["kill-a-leader/successor", "raft-replicate/stop-writes", "raft-replicate/stop-writes/lab"]
+    for address in
+        ["kill-a-leader/successor", "raft-replicate/stop-writes", "raft-replicate/stop-writes/lab"].thin(2)
     {
         let [without, lower, upper] = ["", "h", "H"].map(|key| {
             let mut app = open(address, Language::En);

@@ -1,7 +1,7 @@
 //! The first written hint of a built-in exercise or goal may come in any position. The later ones describe the author's
 //! moves, and give way to the search once the learner has moved.
 
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::course::fair_play::player::squeezed;
 use crate::screen::course::lesson::{NORMAL, home, lesson_after};
 use crate::screen::course::mission_goals::home_with_progress;
@@ -126,7 +126,7 @@ fn a_hint_of_an_own_lesson_names_the_start_while_the_run_is_past_it() {
 
 #[test]
 fn a_later_hint_goes_when_its_move_is_made_and_returns_at_the_start() {
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let mut app = open("quorum/witness", language);
         let later = written_hints(&app).remove(1);
         assert!(after(&mut app, "↓*3 H H").contains(&later));
@@ -150,7 +150,7 @@ fn a_lost_exercise_has_no_move_and_says_for_which_position_a_later_hint_is_writt
 
 #[test]
 fn a_learner_who_has_gone_back_to_the_start_gets_a_move_there() {
-    for way_back in ["u", "R"] {
+    for way_back in ["u", "R"].thin(2) {
         let mut app = open("quorum/witness", Language::En);
         after(&mut app, &format!("↓*3 space {way_back} H H"));
 

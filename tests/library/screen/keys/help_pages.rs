@@ -1,7 +1,7 @@
 //! The help is a pager, and breaks between its sections.
 
 use super::contexts::{CONTEXTS, Habits, after};
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::driver::press;
 use crate::screen::harness::{render, rows};
 use ratatui::buffer::Buffer;
@@ -89,7 +89,7 @@ fn check_helps(heights: &[u16], widths: &[u16], step: usize) {
     let helps = CONTEXTS.iter().filter(|context| context.habits == Habits::Pager).step_by(step);
     let cases = helps.flat_map(|context| Language::all().map(move |language| (context, language)));
 
-    in_parallel(cases, |(context, language)| {
+    in_parallel(cases.thin(3), |(context, language)| {
         let mut state = context.outside(language);
         let all_lines = check_pages(&mut state, (200, 100)).len();
         for (index, &height) in heights.iter().enumerate() {

@@ -1,7 +1,7 @@
 //! A key that does the same keeps its label in the footer, in every state and at every width.
 
 use super::contexts::{CONTEXTS, after};
-use crate::common::tier::{in_parallel, sample};
+use crate::common::tier::{Thin, in_parallel, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{render, rows};
 use ratatui::buffer::Buffer;
@@ -56,7 +56,7 @@ fn assert_same_words(labels: &Labels, place: &str) {
 #[test]
 fn the_keys_of_the_lab_keep_their_labels_through_crashes_and_panes() {
     for (opening, language) in
-        [("↓ ↓ enter", Language::En), ("↓ enter", Language::En), ("↓ enter", Language::Zh)]
+        [("↓ ↓ enter", Language::En), ("↓ enter", Language::En), ("↓ enter", Language::Zh)].thin(3)
     {
         let mut state = after(opening, language);
         let mut labels = Labels::new();

@@ -1,6 +1,7 @@
 //! Looking around costs no work: the run to resume stays, and so do the moves of an exercise.
 
 use super::contexts::{after, play};
+use crate::common::tier::Thin;
 use crate::screen::course::lost_task::{moves, page};
 use crate::screen::harness::{new_state, render, rows};
 use std::time::Duration;
@@ -187,7 +188,9 @@ fn any_other_step_replaces_the_run_to_resume() {
         "↓ ↓ enter g p k",
         "↓ ↓ enter esc N [given logs] `1 2` enter",
         "/ `split vote raft` enter →",
-    ] {
+    ]
+    .thin(3)
+    {
         let mut program = Program::with_own_run();
         play(&mut program.state, &format!("esc {keys}"));
         let run = program.state.screens.lab().unwrap().session.script();

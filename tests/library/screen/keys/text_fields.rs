@@ -1,6 +1,7 @@
 //! Every text field scrolls to its cursor, and a pasted line break joins nothing.
 
 use super::contexts::{after, play};
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{NORMAL, screen};
 use crate::screen::harness::render;
 use synod::i18n::Language;
@@ -25,7 +26,7 @@ fn around_cursor(state: &mut State) -> (String, String) {
 
 #[test]
 fn every_field_scrolls_to_its_cursor() {
-    for (index, keys) in SEARCHES.into_iter().chain(OTHER_FIELDS).enumerate() {
+    for (index, keys) in SEARCHES.into_iter().chain(OTHER_FIELDS).enumerate().thin(3) {
         let (language, filler) = if index % 2 == 0 { (Language::En, "x") } else { (Language::Zh, "长") };
         let mut state = after(keys, language);
         update::paste(&mut state, &format!("AB{}YZ", filler.repeat(130)));

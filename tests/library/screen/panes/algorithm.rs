@@ -1,6 +1,6 @@
 //! The algorithm pane: the lines that ran, injecting bugs by line, and their verdicts.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, assert_shows, home_lab, lab, screen, session, wait_for_failing_run};
 use std::time::Duration;
@@ -74,7 +74,7 @@ fn a_bug_is_chosen_by_line_reads_as_a_diff_and_is_undone_there() {
 #[test]
 fn every_bug_is_found_by_its_name_and_its_line_is_visible_at_every_size() {
     for (profile, bug) in
-        sample(PROTOCOLS.iter().flat_map(|it| it.profile.bugs().map(|bug| (it.profile, bug))), 20)
+        sample(PROTOCOLS.iter().flat_map(|it| it.profile.bugs().map(|bug| (it.profile, bug))), 20).thin(3)
     {
         let mut app = open(profile.name, &[], &format!("b `/{}` enter", bug.name));
         assert_eq!(injected(&app), [bug.name]);
@@ -88,7 +88,7 @@ fn every_bug_is_found_by_its_name_and_its_line_is_visible_at_every_size() {
 
 #[test]
 fn pressing_b_again_and_again_reaches_every_bug_once_extensions_are_shown() {
-    for profile in PROTOCOLS.iter().map(|entry| entry.profile) {
+    for profile in PROTOCOLS.iter().map(|entry| entry.profile).thin(4) {
         let mut app = open(profile.name, &[], "a");
         app.screens.lab_mut().unwrap().choose_in_code(CodeChoice::Extensions);
         let mut offered = std::collections::BTreeSet::new();

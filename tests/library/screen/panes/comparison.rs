@@ -1,7 +1,7 @@
 //! Two protocols, or two values of an option, under the user's requests and faults.
 
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_tier, in_parallel};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{
     App, NARROW, assert_screen_snapshot, assert_shows, home_lab, lab, narrow_screen, pass_quarters, screen,
@@ -258,7 +258,9 @@ fn a_narrow_screen_shows_the_point_of_each_option() {
             ["Without PreVote", "With PreVote", "highest term 3 leader n1 n1"],
         ),
         ("[Equal timeouts] →*4", ["Random timeouts", "Equal timeouts", "no leader, highest term"]),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = home_lab("raft", &format!("v [Compare runs] {keys}"));
         for text in texts {
             assert_shows(&mut app, text);

@@ -2,7 +2,7 @@
 //! request.
 
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_size, by_tier, in_parallel};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, assert_shows, home_lab, lab, narrow_screen, screen};
 use synod::model::{AnyInFlight, Event, Facts, NodeId, RequestStatus};
@@ -77,7 +77,7 @@ fn a_raft_without_serial_numbers_says_why_a_retry_counts_twice() {
 
 #[test]
 fn a_read_that_only_one_side_logs_is_explained() {
-    for (mode, is_explained) in [("", true), ("log", false), ("local", false)] {
+    for (mode, is_explained) in [("", true), ("log", false), ("local", false)].thin(2) {
         let mut app = home_lab("raft", &format!("{START} `:read n1 x {mode}` enter"));
         assert_eq!(narrow_screen(&mut app).contains("Only this side logs reads"), is_explained, "{mode}");
     }
@@ -127,7 +127,7 @@ fn raft_does_not_replicate_a_write_whose_proposer_crashed_before_it_could_propos
 #[test]
 fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed() {
     let mut seen = Vec::new();
-    for steps in 0..12 {
+    for steps in (0..12).step_by(by_size(11, 1)) {
         let spaces = "space ".repeat(steps);
         let mut app = home_lab("raft", &format!("{START} c enter → d d d d {spaces}"));
         let [raft, paxos] = both(&app).map(|facts| answers(&facts));
@@ -138,7 +138,7 @@ fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed
         let [raft, paxos] = both(&app).map(|facts| answers(&facts));
         assert_eq!(raft, paxos, "after {steps} steps and a crash");
     }
-    assert_eq!((seen[0], seen[11]), ("waiting", "confirmed"));
+    assert_eq!((seen[0], *seen.last().unwrap()), ("waiting", "confirmed"));
 }
 
 #[test]
@@ -416,7 +416,7 @@ fn compare_with_itself(seed: u64) {
 fn both_sides_keep_the_fate_of_a_first_attempt_after_a_retry() {
     let crashed = "N [beside Multi-Paxos] →*4 c `x+=1` enter → k";
     // The second retry goes to a node that is no leader, and is refused.
-    for keys in ["→*4 `:retry 1 n4` enter →*3", "`:retry 1 n2` enter →*5"] {
+    for keys in ["→*4 `:retry 1 n4` enter →*3", "`:retry 1 n2` enter →*5"].thin(2) {
         let mut app = home_lab("raft", &format!("{crashed} {keys}"));
         assert_shows(&mut app, "x+=1 to n1 no reply · committed x+=1 to n1 no reply · chosen");
     }

@@ -1,5 +1,6 @@
 //! The inspector by key, by tap and with a screen reader. `explain/claims/inspector.rs` checks that it is right.
 
+use crate::common::tier::Thin;
 use crate::screen::app::touch;
 use crate::screen::course::lesson;
 use crate::screen::driver::press;
@@ -119,7 +120,8 @@ fn a_message_that_cannot_arrive_has_no_outcome() {
 
 #[test]
 fn every_protocol_can_be_inspected_in_both_languages() {
-    for (entry, language) in PROTOCOLS.iter().flat_map(|entry| [(entry, Language::En), (entry, Language::Zh)])
+    for (entry, language) in
+        PROTOCOLS.iter().flat_map(|entry| [(entry, Language::En), (entry, Language::Zh)]).thin(5)
     {
         let mut app = app(session(entry.profile.name, &[], &[]), language);
         app.size = (80, 24);

@@ -1,7 +1,7 @@
 //! The lab's sequence diagram.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::controls::lab::click;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
@@ -118,7 +118,7 @@ fn after_any_keys_the_diagram_equals_that_of_a_new_lab() {
     let more =
         ["release n1>n2", "duplicate n1>n3", "cut n1 | n2,n3", "heal", "switch main", "goto 4", "reset"];
     let mut random = Rng(65);
-    for (index, entry) in PROTOCOLS.iter().enumerate() {
+    for (index, entry) in PROTOCOLS.iter().enumerate().thin(3) {
         let (name, language) = (entry.profile.name, [Language::En, Language::Zh][index % 2]);
         let request = format!("request n1 {}", (entry.profile.default_command)(1));
         let choices = [&commands[..], &more, &[request.as_str(); 3]].concat();

@@ -1,5 +1,6 @@
 //! Bugs in timers, beside a correct run with its own clock.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{
     App, NARROW, app, assert_shows, assert_text_snapshot, home_lab, lab, screen, session,
@@ -27,7 +28,7 @@ fn assert_only_twin_elects(app: &mut App) {
 
 #[test]
 fn a_few_phases_show_that_only_correct_raft_elects_a_leader() {
-    for (bug, language) in BUGS.into_iter().zip([Language::En, Language::Zh]) {
+    for (bug, language) in BUGS.into_iter().zip([Language::En, Language::Zh]).thin(2) {
         let mut app = home_lab("raft", &format!("`:break {bug}` enter g"));
         app.language = language;
         let start = screen(&mut app, NARROW);
@@ -70,7 +71,7 @@ fn a_bug_that_never_acts_makes_no_difference() {
 
 #[test]
 fn forced_timeouts_hit_both_sides() {
-    for keys in ["k 2 t 4 t → →", "→*4 3 t → →", "→*4 1 t → 2 t 5 t →"] {
+    for keys in ["k 2 t 4 t → →", "→*4 3 t → →", "→*4 1 t → 2 t 5 t →"].thin(3) {
         let app = home_lab("raft", &format!("`:break old-heartbeat` enter {WITHOUT_BUG} {keys}"));
         let mut pairs = lab(&app).facts.nodes.iter().zip(twin(&app).nodes);
         assert!(pairs.all(|(own, other)| own.has_same_state(&other)), "{keys}");
@@ -96,7 +97,7 @@ fn a_granted_vote_keeps_its_usual_reason() {
 
 #[test]
 fn the_palette_finds_the_bug_by_its_symptom_and_by_its_cause() {
-    for query in ["no leader is elected", "reset election timer", "选不出 Leader", "重置选举定时器"]
+    for query in ["no leader is elected", "reset election timer", "选不出 Leader", "重置选举定时器"].thin(3)
     {
         let mut app = home_lab("raft", &format!("f `{query}`"));
         assert!(screen(&mut app, NARROW).contains(BUGS[0]), "{query}: {:?}", labels(&app));

@@ -1,5 +1,6 @@
 //! The menu of views, and the views that have several pages.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{assert_shows, home_lab, lab};
 use synod::tui::lab::panes::Pane;
@@ -25,7 +26,7 @@ fn tab_turns_the_pages_of_the_guarantees() {
 
 #[test]
 fn the_search_finds_each_page_by_its_title() {
-    for title in ["Safety and progress", "Possible outcomes", "Past leaders", "Terms and votes"] {
+    for title in ["Safety and progress", "Possible outcomes", "Past leaders", "Terms and votes"].thin(4) {
         let app = home_lab("raft", &format!("f `{title}` enter"));
         assert_eq!(app.catalog().get(&lab(&app).panes.title().expect(title)), title);
     }

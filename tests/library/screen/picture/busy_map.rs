@@ -1,7 +1,7 @@
 //! The lab's map: the shapes of cards, lines and their labels, partitions, and motion.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, rows, screen, screen_buffer, session};
 use ratatui::buffer::Buffer;
@@ -326,7 +326,7 @@ fn without_a_leader_an_entry_on_a_minority_may_still_commit() {
 
 #[test]
 fn a_partition_of_neighbors_is_a_line_with_the_sizes_of_its_sides() {
-    for nodes in [3, 5, 7] {
+    for nodes in [3, 5, 7].thin(3) {
         for first in 0..nodes {
             let names: Vec<String> =
                 (0..nodes).map(|index| format!("n{}", (first + index) % nodes + 1)).collect();

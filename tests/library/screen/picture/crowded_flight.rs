@@ -1,5 +1,6 @@
 //! The lanes keep their arrows and their trail when more messages are in flight than they have rows for.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{home, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, lab};
@@ -76,7 +77,7 @@ fn the_keys_beside_the_selected_message_stay_at_every_width() {
     for language in [Language::En, Language::Zh] {
         let mut state = from_home("↓ ↓ enter →", WIDE, language);
         let keys = language.catalog().get("lab.in-flight-keys").replace('`', "");
-        for columns in (120..=135).chain(168..=171).chain(196..=201) {
+        for columns in (120..=135).chain(168..=171).chain(196..=201).thin(3) {
             let shown = screen(&mut state, (columns, 30)).join("\n");
             assert!(shown.contains(&keys), "{shown}");
         }

@@ -1,5 +1,6 @@
 //! Tests of the parts of the lab that open on request.
 
+use crate::common::tier::Thin;
 use crate::screen::controls::lab::{SIZES, WIDE, click, column, led};
 use crate::screen::driver::press;
 use crate::screen::harness::{
@@ -242,7 +243,9 @@ fn a_menu_hides_the_logs_only_if_it_needs_their_rows() {
         (9, (120, 30), "N"),
         (3, (40, 12), "Nxwv"),
         (5, (40, 12), "Nxwv"),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app =
             home_lab("raft", &format!("`:cluster nodes={nodes}` enter <elect-leader> <commit-write>"));
         let plain = screen(&mut app, size);

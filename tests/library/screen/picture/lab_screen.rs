@@ -1,5 +1,6 @@
 //! The lab's default screen: what it shows without a key, where it puts it, and where its suggestions lead.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, lab, new_state, rows, screen, screen_buffer, session};
 use crate::screen::picture::busy_map::layout;
@@ -139,7 +140,7 @@ fn the_map_has_room_for_the_longest_roles() {
 
 #[test]
 fn regions_are_dropped_in_order_and_never_overlap() {
-    for (protocol, nodes) in (1..=9).flat_map(|nodes| [("raft", nodes), ("paxos", nodes)]) {
+    for (protocol, nodes) in (1..=9).flat_map(|nodes| [("raft", nodes), ("paxos", nodes)]).thin(5) {
         let app = opened(&format!("cluster {protocol} nodes={nodes}"), Language::En);
         for (width, height) in
             (40..=200).step_by(8).flat_map(|width| (12..=60).map(move |height| (width, height)))
@@ -198,7 +199,7 @@ fn during_a_run_the_cards_and_the_table_give_up_at_most_a_blank_row() {
 
 #[test]
 fn space_always_advances() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         let mut app =
             opened(&format!("cluster {} nodes=2; crash n1; crash n2", entry.profile.name), Language::En);
         for step in 3..30 {
@@ -234,7 +235,7 @@ fn a_long_log_shows_its_newest_entries_and_one_cell_for_a_snapshot() {
 
 #[test]
 fn every_cluster_is_drawn_in_ascii_at_every_size() {
-    for (entry, nodes) in PROTOCOLS.iter().flat_map(|entry| [1, 4, 9].map(|nodes| (entry, nodes))) {
+    for (entry, nodes) in PROTOCOLS.iter().flat_map(|entry| [1, 4, 9].map(|nodes| (entry, nodes))).thin(4) {
         let mut app = opened(&format!("cluster {} nodes={nodes}", entry.profile.name), Language::En);
         app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
         press(&mut app, "n n space");

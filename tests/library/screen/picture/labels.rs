@@ -1,7 +1,7 @@
 //! The labels in the lanes: no mark divides one, and none has a misleading term.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::course::lesson::{lesson_after, screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, app, home_lab, session};
@@ -56,6 +56,7 @@ fn in_random_runs_no_mark_divides_a_label() {
 fn a_label_between_two_marks_gives_up_its_parenthesis() {
     for (keys, label) in
         [("→*4 c enter →*3 c enter space k k 4 t →*3", "heartbeat"), ("→*4 c enter c enter →", "success")]
+            .thin(2)
     {
         let mut app = home_lab("raft", keys);
         for size in SIZES {

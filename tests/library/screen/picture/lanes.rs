@@ -1,7 +1,7 @@
 //! The lab's row of cards, an arrow for each message in flight, and the table below them.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, assert_screen_snapshot, lab, screen};
 use crate::screen::picture::busy_map::{Map, busy_run, led, map, opened};
@@ -232,7 +232,7 @@ fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
 
 #[test]
 fn with_five_nodes_every_message_of_a_phase_is_an_arrow() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         let protocol = entry.profile.name;
         let mut app = opened(&[&format!("cluster {protocol} nodes=5")]);
         let cards = map(&mut app, SMALL).cards;

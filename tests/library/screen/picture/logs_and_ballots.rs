@@ -1,7 +1,7 @@
 //! What the lab shows between the lanes and the words: entries and their fates, bands of ballots, and overlaps.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, screen_prose, session};
 use crate::screen::picture::busy_map::layout;
@@ -320,7 +320,7 @@ fn a_lost_request_is_told_apart_from_a_confirmed_one_with_the_same_command() {
 
 #[test]
 fn futile_ballots_are_hidden_before_one_with_an_acceptance() {
-    for timeouts in [2, 40] {
+    for timeouts in [2, 40].thin(2) {
         let mut app = home_lab("paxos", &format!("→*3 space d d d t*{timeouts}"));
         for size in [NARROW, (120, 36)] {
             let seen = screen_prose(&mut app, size);

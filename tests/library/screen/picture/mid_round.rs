@@ -2,6 +2,7 @@
 
 use crate::common::program::isolated_command;
 use crate::common::sessions::session;
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::screen;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, app, holds, lab, written_row};
@@ -161,7 +162,8 @@ fn a_label_without_room_keeps_its_last_entry_and_then_the_start_of_its_value() {
 #[test]
 fn a_request_is_not_drawn_on_the_message_to_a_dead_node() {
     // The running nodes get other entries in the first run, and the same Prepare in a lower row in the second.
-    for keys in ["R →*4 5 k 1 W → → W → W → → W →*3", "P → 1 k space 2 k → 1 r 5 W →*3"] {
+    for keys in ["R →*4 5 k 1 W → → W → W → → W →*3", "P → 1 k space 2 k → 1 r 5 W →*3"].thin(2)
+    {
         let shown = shown(&mut after(keys, (120, 60)));
         assert!(!shown.lines().any(|row| row.contains('◆') && row.contains('╳')), "{shown}");
     }

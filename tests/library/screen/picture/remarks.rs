@@ -1,5 +1,6 @@
 //! A remark in a table cannot be read as being about another entry. The sweep checks that in the lab at all sizes.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::screen;
 use crate::screen::course::lost_task;
 use crate::screen::driver::press;
@@ -26,7 +27,7 @@ fn column_of(row: &str, text: &str) -> usize {
 
 #[test]
 fn a_remark_about_an_earlier_entry_names_it_and_stands_beyond_the_last_column() {
-    for size in [NARROW, WIDE] {
+    for size in [NARROW, WIDE].thin(2) {
         let mut state = from_home(&format!("↓ ↓ enter {AFTER_FAILOVER}"), size, Language::En);
         let remark = "index 1: committed, but no node knows it";
         let (headings, row) = heading_and_row(&mut state, size, "index 1    index 2", remark);
@@ -68,7 +69,7 @@ fn remarks_in_a_comparison_name_their_entries() {
 
 #[test]
 fn a_choice_is_not_written_into_a_later_ballot_and_no_pointer_stands_alone() {
-    for keys in ["w enter", "i"] {
+    for keys in ["w enter", "i"].thin(2) {
         let rows = screen(&mut from_home(&format!("{ADOPTED} {keys}"), NARROW, Language::En), NARROW);
         for row in rows.iter().filter(|row| row.contains('◂')) {
             assert!(row.contains("in both") && !row.contains("is chosen"), "{}", rows.join("\n"));

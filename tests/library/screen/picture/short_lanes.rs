@@ -1,5 +1,6 @@
 //! On a short screen, pending events move together so that the past of the current round stays in view.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{key, press};
 use crate::screen::harness::{App, home_lab, render, rows, screen_buffer};
 
@@ -64,7 +65,7 @@ fn a_finished_election_earns_no_room_above_a_write() {
 
 #[test]
 fn a_standing_wall_reaches_up_between_the_cards() {
-    for start in ["<elect-leader>", WRITTEN] {
+    for start in ["<elect-leader>", WRITTEN].thin(2) {
         let mut app = home_lab("raft", &format!("{start} x [in the minority]"));
         for _ in 0..4 {
             let screen = rows(&screen_buffer(&app, SMALL));

@@ -1,5 +1,6 @@
 //! The round tracker: its slots, the round that it shows, and rounds that fail or are overtaken.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, WIDE, app, home_lab, lab, narrow_screen, node, screen_prose, session};
 use crate::screen::picture::whole::played;
@@ -36,7 +37,9 @@ fn every_phase_that_counts_replies_is_seen_with_full_slots() {
         ("cluster multi-paxos nodes=3", &["Promise", "Propose"]),
         ("cluster two-phase-commit nodes=3", &["Vote"]),
         ("cluster passive nodes=3; write n1 x=1", &["Update"]),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = played(script, "");
         let mut seen = String::new();
         for _ in 0..10 {

@@ -1,5 +1,6 @@
 //! The trail as it is drawn. `explain/claims/steps/trail.rs` checks its rows against random runs.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{
     App, NARROW, WIDE, assert_screen_snapshot, assert_shows, home_lab, lab, narrow_screen, screen,
@@ -41,7 +42,7 @@ fn a_paxos_round_takes_five_rows_and_a_failover_eight() {
 
 #[test]
 fn of_the_futile_elections_of_a_minority_the_latest_are_drawn_and_the_others_counted() {
-    for time_passes in ["`:run 3s` enter", "→*20"] {
+    for time_passes in ["`:run 3s` enter", "→*20"].thin(2) {
         let mut app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
         let history = lab(&app).session.history();
         let lines = history

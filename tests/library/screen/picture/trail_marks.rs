@@ -1,5 +1,6 @@
 //! The marks, labels and results of the trail in scripted runs, which the walk's keys do not reach.
 
+use crate::common::tier::Thin;
 use crate::screen::course::{lesson, lost_task};
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, WIDE, app, home_lab, lab, screen, until_quiet};
@@ -193,7 +194,7 @@ fn a_dropped_reply_keeps_the_name_that_it_had_in_flight() {
     // Among other messages, the reply to a heartbeat has a name of its own.
     let cases = [("→*3 c enter →", true), ("→*4 c enter →", false), ("→*3 space*4", false)];
     for ((keys, is_named), language) in
-        cases.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)])
+        cases.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]).thin(3)
     {
         let mut app = home_lab("raft", &format!("{keys} d"));
         app.language = language;

@@ -1,7 +1,7 @@
 //! The lab's picture as a whole: four typical moments, and its layout in random runs.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, NARROW, app, assert_screen_snapshot, home_lab, lab, screen, session};
 use crate::screen::picture::busy_map::{layout, map, opened};
@@ -205,7 +205,7 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
 
 #[test]
 fn a_violation_and_a_lost_write_are_shown_whole_at_every_size() {
-    for nodes in [2, 5, 9] {
+    for nodes in [2, 5, 9].thin(3) {
         let script = format!(
             "cluster passive nodes={nodes} option=ack=none; isolate n1; write n1 x=1; settle; timeout n2; write n2 x=2; heal; run 200ms"
         );

@@ -4,7 +4,7 @@ use super::Setting;
 use super::findings::Findings;
 use super::user::User;
 use crate::common::sessions::session;
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::course::missions;
 use crate::screen::harness::{NARROW, record_deliveries};
 use synod::i18n::Language;
@@ -23,7 +23,7 @@ fn check_keys(mut user: User, run: &str) -> Findings {
 /// Checks such runs in a home lab.
 fn check(protocol: &'static str, runs: &[&str]) {
     let mut findings = Findings::default();
-    for run in runs {
+    for run in runs.thin(3) {
         findings.merge(check_keys(User::after(Setting::large(protocol), &[]), run));
     }
     findings.assert_none(protocol);
@@ -63,7 +63,7 @@ fn kills_and_rivals_in_paxos_are_told_consistently() {
 
 #[test]
 fn heartbeats_and_denied_votes_that_a_phase_passes_over_are_accounted_for() {
-    for run in ["→,→,→,k,r,→", "→,→,→,c,→,space,→", "2 t,4 t,→,→,→"] {
+    for run in ["→,→,→,k,r,→", "→,→,→,c,→,space,→", "2 t,4 t,→,→,→"].thin(3) {
         check_free_play("raft", "--nodes 5 --seed 4", NARROW, run);
     }
 }
@@ -183,7 +183,7 @@ fn hints_offer_one_key_that_helps() {
 
 #[test]
 fn dueling_proposers_and_a_split_vote_are_told_consistently() {
-    for protocol in super::HOME_LABS {
+    for protocol in super::HOME_LABS.thin(2) {
         let mut user = User::after(Setting::large(protocol), &["N 5".into()]);
         for _ in 0..9 {
             user.press("→");
@@ -194,7 +194,7 @@ fn dueling_proposers_and_a_split_vote_are_told_consistently() {
 
 #[test]
 fn playback_with_a_kill_is_told_consistently() {
-    for protocol in super::HOME_LABS {
+    for protocol in super::HOME_LABS.thin(2) {
         let mut user = User::after(Setting::large(protocol), &["→ p".into()]);
         for keys in ["k", "r", "2 k"] {
             for _ in 0..6 {
@@ -209,7 +209,7 @@ fn playback_with_a_kill_is_told_consistently() {
 #[test]
 fn a_kill_in_a_mission_is_told_consistently() {
     let mut findings = Findings::default();
-    for mission in sample(synod::tui::home::missions(), 3) {
+    for mission in sample(synod::tui::home::missions(), 3).thin(3) {
         let mut user = User::of(missions::open(&mission.task, Language::En));
         user.app.size = super::LARGE;
         user.keys.push(format!("({})", mission.task));

@@ -13,7 +13,7 @@ use super::user::{Fault, User};
 use crate::common::random::Rng;
 use crate::common::seeds::Seed;
 use crate::common::sessions::session;
-use crate::common::tier::in_parallel;
+use crate::common::tier::{by_size, in_parallel};
 use crate::screen::harness::{NARROW, WIDE, is_cut, lab};
 use std::ops::Range;
 use synod::i18n::Language;
@@ -170,7 +170,7 @@ pub fn play_each(seeds: Range<u64>, play_run: fn(u64) -> Findings) -> Findings {
 
 #[test]
 fn a_sample_of_free_play_leaves_the_screen_consistent() {
-    play(0..PROTOCOLS.len() as u64).assert_none("free play");
+    play(0..by_size(2, PROTOCOLS.len() as u64)).assert_none("free play");
 }
 
 /// Each of these seeds has shown a fault that the first 400 do not.

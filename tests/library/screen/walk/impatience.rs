@@ -8,6 +8,7 @@ use super::user::User;
 use super::{HOME_LABS, Setting};
 use crate::common::random::Rng;
 use crate::common::seeds::Seed;
+use crate::common::tier::by_size;
 use crate::screen::harness::{NARROW, WIDE, lab};
 use synod::i18n::Language;
 use synod::model::Activity;
@@ -68,7 +69,7 @@ fn kill_and_restart(user: &mut User) {
 
 #[test]
 fn a_sample_of_impatient_play_leaves_the_screen_consistent() {
-    play_each(0..4, play).assert_none("impatient play");
+    play_each(0..by_size(1, 4), play).assert_none("impatient play");
 }
 
 #[test]

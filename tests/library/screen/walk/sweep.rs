@@ -6,7 +6,7 @@
 
 use super::findings::{Example, Findings};
 use crate::common::seeds::Kind;
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::course::{lost_task, missions};
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, lab, render};
@@ -212,7 +212,7 @@ fn sweep_moment(moment: &str, language: Language, stride: usize) -> Findings {
 fn a_sample_of_the_sweep_is_drawn_whole() {
     let mut findings = Findings::default();
     for (moment, language) in
-        [(MOMENTS[4], Language::En), (MOMENTS[5], Language::Zh), (MOMENTS[7], Language::En)]
+        [(MOMENTS[4], Language::En), (MOMENTS[5], Language::Zh), (MOMENTS[7], Language::En)].thin(3)
     {
         findings.merge(sweep_moment(moment, language, 11));
     }

@@ -1,5 +1,6 @@
 //! The comments of a script as captions in the lab.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, home_lab, lab, screen_prose};
 use synod::i18n::Language;
@@ -52,7 +53,7 @@ fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
 
 #[test]
 fn every_step_has_its_caption_and_none_is_passed_over() {
-    for (script, key) in [(DUEL, "→"), (DUEL, "space"), (BRANCHES, "→")] {
+    for (script, key) in [(DUEL, "→"), (DUEL, "space"), (BRANCHES, "→")].thin(3) {
         assert_eq!(lecture(&mut open(script), script, key), captions(script));
     }
 }

@@ -1,5 +1,6 @@
 //! Screens that were true, but misled by what they left out.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{lesson_after, screen as lesson_screen};
 use crate::screen::driver::press;
 use crate::screen::harness::{NARROW, WIDE, home_lab, lab, last_event, screen_prose};
@@ -64,7 +65,9 @@ fn the_legend_says_what_a_filled_card_means_in_the_protocol() {
         ("paxos", "In phase 2 (a filled card)"),
         ("two-phase-commit", "Coordinator (a filled card)"),
         ("passive", "Primary (a filled card)"),
-    ] {
+    ]
+    .thin(3)
+    {
         let seen = screen_prose(&mut played(&format!("cluster {protocol}"), "?"), (200, 70));
         assert!(seen.contains(meaning), "{seen}");
     }

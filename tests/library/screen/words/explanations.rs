@@ -1,7 +1,7 @@
 //! What the lab says about a step or a phase.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::press;
 use crate::screen::harness::{assert_shows, five_node_lab, home_lab, lab, screen, screen_prose};
 use std::collections::BTreeSet;
@@ -66,7 +66,8 @@ fn a_label_names_the_entry_that_repairs_a_log() {
 #[test]
 fn a_leader_that_learns_a_term_from_a_reply_is_not_said_to_ignore_it() {
     let script = "`:cluster nodes=3` enter `:fire n1 election` enter `:settle` enter `:fire n1 heartbeat` enter `:fire n2 election` enter `:deliver n1>n2 append` enter `:deliver n2>n1 append-reply` enter";
-    for (keys, part) in [("", "n1 steps down"), ("s", "n1 steps down"), ("tab", "uses only the term")] {
+    for (keys, part) in [("", "n1 steps down"), ("s", "n1 steps down"), ("tab", "uses only the term")].thin(3)
+    {
         let shown = screen_prose(&mut home_lab("raft", &format!("{script} {keys}")), (160, 45));
         assert!(shown.contains(part) && !shown.contains("ignores n2"), "{shown}");
     }
@@ -114,7 +115,7 @@ fn nodes_that_act_alike_share_the_sentences_of_a_phase() {
         ("passive", "→ →", "n2, n3, n4 and n5 copy version 1 from n1."),
         ("active", "→ →", "n1, n2, n3, n4 and n5 apply x=1. They apply each command on arrival"),
         ("two-phase-commit", "→ →", "n2 and n3 vote Yes on transaction 1."),
-    ] {
+    ].thin(3) {
         let heard = screen_reader_lines(&five_node_lab(protocol, keys)).join(" ");
         assert!(heard.contains(sentences), "{protocol} {keys:?}: {heard}");
     }

@@ -1,5 +1,6 @@
 //! What the headline is about after a key, and how long it stays during playback.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, five_node_lab, home_lab, lab, narrow_screen, screen};
 use std::time::Duration;
@@ -26,7 +27,7 @@ fn headline_times(app: &mut App, seconds: u64) -> Vec<u64> {
 
 #[test]
 fn at_the_usual_speed_each_headline_stays_for_two_seconds() {
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(3) {
         let times = headline_times(&mut home_lab(entry.profile.name, "p"), 20);
         assert!(times.len() >= 5, "{}: {times:?}", entry.profile.name);
         assert!(times.iter().all(|time| (2000..=4000).contains(time)), "{}: {times:?}", entry.profile.name);
@@ -68,7 +69,7 @@ fn idle_heartbeats_play_on_under_the_last_headline() {
 
 #[test]
 fn after_a_key_the_headline_is_about_that_key() {
-    for protocol in ["raft", "passive"] {
+    for protocol in ["raft", "passive"].thin(2) {
         let mut app = home_lab(protocol, "→*4 5 k");
         let crash = lab(&app).explanation_texts();
         for keys in ["space", "space*3", "space →", "space n", "space space ←", "`:step 20` enter"] {

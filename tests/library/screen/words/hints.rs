@@ -1,7 +1,7 @@
 //! A hint fits its moment: each key that it names is pressed, and must do what the hint says.
 
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::driver::{labels, parse, press, send};
 use crate::screen::harness::{
     App, NARROW, WIDE, app, assert_shows, five_node_lab, home_lab, lab, last_event, screen, screen_prose,
@@ -315,7 +315,9 @@ fn at_eighty_columns_the_hints_fit_and_the_first_page_of_the_help_has_the_other_
         ("raft", "→*3 x [in the minority] c enter →*5 x [Heal] → 3 → c enter → →"),
         ("paxos", "→*6"),
         ("raft", "N [Log repair] →*6"),
-    ] {
+    ]
+    .thin(3)
+    {
         for language in [Language::En, Language::Zh] {
             let mut app = home_lab(protocol, "");
             app.language = language;

@@ -1,5 +1,6 @@
 //! What the lab says after a key that a newcomer may have expected more of, and how it names the next one.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{press, press_without_frames};
 use crate::screen::harness::{App, NARROW, WIDE, holds, home_lab, lab, new_state, screen, until_quiet};
 use synod::i18n::Language;
@@ -44,7 +45,7 @@ fn after_a_step_back_the_hint_names_the_key_for_a_phase() {
 
 #[test]
 fn the_idle_hint_offers_a_failing_run_until_the_user_does_more_than_step() {
-    for keys in ["↓ enter →*4 b t →", "↓ enter →*4 b t space*3 →*2", "enter b t →*6", "enter b t →*7"]
+    for keys in ["↓ enter →*4 b t →", "↓ enter →*4 b t space*3 →*2", "enter b t →*6", "enter b t →*7"].thin(4)
     {
         let mut app = from_home(&format!("↓ {keys}"));
         assert_says(&mut app, NARROW, ["Press g to look for a", "按 g "]);
@@ -62,7 +63,9 @@ fn a_run_is_called_yours_only_after_a_step_of_your_own() {
         ("↓ ↓ enter b g", false),
         ("↓*3 enter t k g", true),
         ("↓ ↓ enter → b g", true),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = from_home(keys);
         for _ in 0..2 {
             until_quiet(&mut app);
@@ -127,7 +130,9 @@ fn esc_is_labeled_home_only_if_it_leads_to_the_main_list() {
         "end enter : esc",
         "end enter : esc →",
         "end ↑ enter enter",
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = from_home(keys);
         app.reduced_motion = true;
         until_quiet(&mut app);

@@ -1,6 +1,6 @@
 //! The questions that `w` offers, and their answers.
 
-use crate::common::tier::sample;
+use crate::common::tier::{Thin, sample};
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{App, five_node_lab, home_lab, lab, screen_prose};
 use synod::catalog::PROTOCOLS;
@@ -15,10 +15,12 @@ fn every_question_is_a_question_and_the_most_relevant_comes_first() {
         ("raft", "<elect-leader> c enter", "Why is n1's client still waiting for x=1?"),
         ("paxos", "<decide-value>", "How did n1, n2, n3, n4 and n5 learn that X is chosen?"),
         ("passive", "", "Since when has n1 been the primary?"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_eq!(labels(&five_node_lab(protocol, &format!("{keys} w")))[0], first);
     }
-    for entry in PROTOCOLS {
+    for entry in PROTOCOLS.thin(4) {
         for keys in sample(["→*5 w", "w", "→ → 2 k w", "→*7 2 w"], 1) {
             let mut app = five_node_lab(entry.profile.name, keys);
             for (language, mark) in [(Language::En, '?'), (Language::Zh, '？')] {
@@ -71,7 +73,9 @@ fn a_log_repair_can_be_asked_about_until_a_client_starts_something_new() {
         ("delete", "The deleted entry was from term 2"),
         ("reject appendentries index 2", "its entry at index 2 was from term 2, and n1's was from term 3"),
         ("lower nextindex", "n1 went further back"),
-    ] {
+    ]
+    .thin(2)
+    {
         press(&mut app, &format!("`/{words}` enter"));
         let answer = screen_reader_lines(&app).join("\n");
         assert!(answer.contains(part), "{answer}");
@@ -105,7 +109,9 @@ fn the_answer_about_a_timeout_names_the_fault_behind_it() {
             "until it crashed",
         ),
         ("passive", "1 k → w [take over]", "n1 was the primary until it crashed in step 1"),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut app = home_lab(protocol, keys);
         if keys.ends_with('w') {
             press(&mut app, "enter");

@@ -1,5 +1,6 @@
 //! A user who obeys the row of hints, and otherwise presses `→`, gets a tour of the protocol.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{key, press};
 use crate::screen::harness::{App, NARROW, home_lab, lab, screen, until_quiet};
 use synod::model::Event;
@@ -88,7 +89,7 @@ fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
 
 #[test]
 fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
-    for protocol in ["raft", "paxos"] {
+    for protocol in ["raft", "paxos"].thin(2) {
         let mut app = home_lab(protocol, "");
         follow(&mut app);
         let own_actions = actions(&app);

@@ -1,5 +1,6 @@
 //! Situations in which a client could be hidden, or a cause or a remedy could be named without being true.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::{labels, press};
 use crate::screen::harness::{App, NARROW, assert_shows, holds, home_lab, lab, screen_prose, session};
 use crate::screen::picture::whole::played;
@@ -123,7 +124,7 @@ fn a_no_op_in_a_gap_is_called_a_choice() {
 
 #[test]
 fn a_read_shows_its_value_however_it_is_asked_for() {
-    for keys in ["c `read y` enter", "f `read` enter enter"] {
+    for keys in ["c `read y` enter", "f `read` enter enter"].thin(2) {
         let app = played(&format!("{ELECTED}; write n1 y=7; settle"), &format!("{keys} `:settle` enter"));
         let (_, text) = lab(&app).client_at(NodeId::FIRST, app.catalog()).unwrap();
         assert!(text.key == "clients.got" && app.catalog().format(&text).contains('7'), "{keys}: {text:?}");
@@ -132,7 +133,7 @@ fn a_read_shows_its_value_however_it_is_asked_for() {
 
 #[test]
 fn the_search_offers_the_harmless_action_first_and_names_a_message_by_its_route() {
-    for query in ["member", "members", "membership", "成员"] {
+    for query in ["member", "members", "membership", "成员"].thin(3) {
         let found = labels(&played(ELECTED, &format!("f `{query}`")));
         assert!(!found[0].starts_with("remove"), "{query}: {found:?}");
     }

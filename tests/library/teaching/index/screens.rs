@@ -1,5 +1,6 @@
 //! The search on the home screen and in the palette, and the keys that edit a text field.
 
+use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, new_state, screen, session};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
@@ -64,7 +65,9 @@ fn the_palette_finds_actions_and_situations_in_everyday_words() {
         ("coordinator dies", "the coordinator crashes"),
         ("协调者挂了", "the coordinator crashes"),
         ("why", "why"),
-    ] {
+    ]
+    .thin(3)
+    {
         let labels = palette_labels(query);
         let first = labels[0].to_lowercase();
         assert!(first.contains(part) && !first.starts_with("lesson"), "{query}: {labels:?}");

@@ -3,7 +3,7 @@
 use super::super::runs::{self, Run};
 use super::{Claim, Shown, Trace, has_bug, holds, is_refusal};
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::harness::session;
 use std::collections::BTreeMap;
 use synod::model::{AnyEnvelope, Event, NodeId, UiText};
@@ -173,7 +173,7 @@ fn repeat_last_step(lab: &mut Lab) {
 
 fn refute(protocol: &str) {
     let mut faults: BTreeMap<String, String> = BTreeMap::new();
-    for seed in runs::seeds(by_tier(2, 100)) {
+    for seed in runs::seeds(by_tier(2, 100)).thin(3) {
         let random = &mut Rng(seed);
         let mut session = Run::random(protocol, seed, random).session;
         let trace = Trace::of(session.history());
@@ -236,7 +236,7 @@ fn the_trail_of_multi_paxos_with_elections_is_true() {
 
 #[test]
 fn the_trails_of_the_other_protocols_are_true() {
-    for protocol in ["two-phase-commit", "passive", "active"] {
+    for protocol in ["two-phase-commit", "passive", "active"].thin(3) {
         refute(protocol);
     }
 }
@@ -255,7 +255,7 @@ fn rows_that_are_joined_without_a_guard_are_refuted() {
 
 #[test]
 fn an_idle_cluster_keeps_no_row() {
-    for entry in synod::catalog::PROTOCOLS {
+    for entry in synod::catalog::PROTOCOLS.thin(3) {
         let name = entry.profile.name;
         let request = runs::request(name, 1, 1);
         let start = if name == "raft" { "fire n1 election" } else { "settle" };

@@ -3,6 +3,7 @@
 use super::mission_ways::reach_goal;
 use super::own_moves::{THOROUGH, win_after};
 use super::player::Player;
+use crate::common::tier::Thin;
 use synod::i18n::Language;
 use synod::teaching::lesson::lesson;
 use synod::tui::app::bindings::footer_keys;
@@ -66,7 +67,7 @@ fn keys_and_hints_work_beside_cut_links() {
 
 #[test]
 fn a_timeout_that_names_a_leader_needs_no_typing_and_loses_nothing() {
-    for keys in ["t", "t t"] {
+    for keys in ["t", "t t"].thin(2) {
         assert!(!finish("broken-random-leader/prevent", keys).outcome.has_lost, "{keys}");
     }
 
@@ -216,7 +217,9 @@ fn a_goal_that_does_not_count_says_why() {
         ("kill-a-leader/successor", "5 t → →", "○ n5 is the leader. (true, but after the mistake)"),
         ("broken-random-leader/prevent", "space space", "still in flight. (reached the wrong way)"),
         ("raft-replicate/thief", "→ →", "○ n1 has confirmed the deposit. (true, but after the mistake)"),
-    ] {
+    ]
+    .thin(3)
+    {
         let player = after(place, keys);
         assert!(player.shows(label), "{}", player.screen);
     }
@@ -235,7 +238,7 @@ fn the_last_hint_of_figure_8_can_be_followed_from_a_near_win() {
 
 #[test]
 fn a_card_names_a_learned_value_that_differs_from_the_accepted_one() {
-    for (language, label) in [(Language::En, "learned Kiki"), (Language::Zh, "已获知 Kiki")] {
+    for (language, label) in [(Language::En, "learned Kiki"), (Language::Zh, "已获知 Kiki")].thin(2) {
         let player = after_in(language, "paxos-four-messages/every-value", "5 c →*4");
         assert_eq!(player.screen.matches(label).count(), 2, "{}", player.screen);
         assert_fair(&player);
@@ -316,7 +319,9 @@ fn no_hint_heals_a_partition_that_was_undone() {
 
 #[test]
 fn the_footer_offers_to_rewind_a_mission_only_after_its_start() {
-    for (keys, is_offered) in [("", false), ("k", true), ("k u", false), ("k R", false), ("k R k", true)] {
+    for (keys, is_offered) in
+        [("", false), ("k", true), ("k u", false), ("k R", false), ("k R k", true)].thin(3)
+    {
         let player = after("raft-figure-8/mid-write", &format!("space {keys}"));
         let has_rewind = footer_keys(&player.state).iter().any(|(_, label)| *label == "R");
         assert_eq!(has_rewind, is_offered, "{keys}");

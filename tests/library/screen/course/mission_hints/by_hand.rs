@@ -4,6 +4,7 @@ use super::{
     JUMP, all_tasks, ask, ask_for_offer, endings, for_seeds, has_credit, stage, stray_position, window,
 };
 use crate::common::random::Rng;
+use crate::common::tier::Thin;
 use crate::screen::course::fair_play::player::{has_words_of, squeezed};
 use crate::screen::course::lesson::{NORMAL, home};
 use crate::screen::course::missions::{assert_shows, is_solved, open};
@@ -243,7 +244,9 @@ fn an_offer_is_for_the_goal_on_the_screen_or_says_that_it_is_not() {
     for (keys, goal, is_for_other_ending) in [
         ("`:drop n1>n3` enter 1 k", "Make a new leader apply the $50", false),
         ("3 t 2 t", "Kill n1 before it confirms", true),
-    ] {
+    ]
+    .thin(2)
+    {
         let mut app = open("mid-write", Language::En);
         assert_shows(&mut app, keys, goal);
         ask_for_offer(&mut app);

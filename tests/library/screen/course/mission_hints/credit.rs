@@ -1,6 +1,7 @@
 //! A learner is told whenever a played move counts, and can start afresh.
 
 use super::{ACCEPT, REOPEN, REST, ask_for_offer, has_credit, play_parts, window};
+use crate::common::tier::Thin;
 use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::course::lesson::NORMAL;
 use crate::screen::course::missions::{assert_shows, open};
@@ -31,7 +32,7 @@ fn assert_says(task: &str, parts: &[&str], wanted: &[&str], unwanted: &str) {
 
 #[test]
 fn an_offer_says_whether_the_credit_is_at_stake_or_already_lost() {
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let mut app = open("one-down", language);
         for (keys, is_lost) in [("", false), ("enter", true), ("u", false)] {
             press(&mut app, keys);
@@ -50,7 +51,7 @@ fn an_offer_says_whether_the_credit_is_at_stake_or_already_lost() {
 
 #[test]
 fn of_two_runs_with_as_many_goals_the_one_without_a_played_move_is_kept() {
-    for parts in [["1 k u", ACCEPT, "u", REOPEN], [ACCEPT, "u", "1 k u", REOPEN]] {
+    for parts in [["1 k u", ACCEPT, "u", REOPEN], [ACCEPT, "u", "1 k u", REOPEN]].thin(2) {
         assert_says("mid-write", &parts, &["Goal 2/3"], "credit");
     }
 }

@@ -2,6 +2,7 @@
 
 use super::by_hand::{Patience, follow_by_hand};
 use super::{MOVE, all_tasks, ask_for_offer};
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::NORMAL;
 use crate::screen::course::missions::{assert_shows, open};
 use crate::screen::driver::{press, press_without_frames};
@@ -82,7 +83,8 @@ fn a_way_with_other_nodes_kills_no_bystander() {
 
 #[test]
 fn the_keys_of_the_duels_hint_work_after_a_rewind() {
-    for (language, beginning) in [(Language::En, "Hint: At the start, ask n3"), (Language::Zh, "在起点让 n3")]
+    for (language, beginning) in
+        [(Language::En, "Hint: At the start, ask n3"), (Language::Zh, "在起点让 n3")].thin(2)
     {
         let mut app = open("duel", language);
         assert_shows(&mut app, "→*4 u H R H", beginning);
