@@ -1,10 +1,12 @@
 //! Finds out how much of a run a [`Recording`] shows, and whether the nodes in its header stay its members.
 
+use super::order::NodeStep;
 use super::parse::runs::MAX_FIRST_TERM;
 use super::spec::requirements::holds_for_any_members;
-use super::{Fields, Finding, Recording, TraceStep};
-use crate::model::{Event, NodeSet, Reason};
+use super::{Fields, Finding, Recording, Replay, TraceStep};
+use crate::model::{Config, Event, NodeId, NodeSet, Reason};
 use crate::protocol::raft::Role;
+use std::collections::BTreeMap;
 
 impl Recording {
     /// The nodes whose steps a violation could hide in: all without steps if the others are no majority, or else those
@@ -28,18 +30,39 @@ impl Recording {
         states.any(|state| state.role == Role::Leader || state.log.last_index() > 0)
     }
 
-    /// The nodes that have lines, if the recording may begin a new cluster: two nodes begin empty, and none as leader.
-    /// One empty node may have lost its disk, so it is enough only if it is the only member.
-    pub(crate) fn nodes_of_new_cluster(&self) -> Option<NodeSet> {
-        let has_one_member = self.names.len() == 1 || self.options.iter().any(|option| option == "members=1");
-        let mut seen = NodeSet::default();
+    /// The nodes that have lines, if the recording may begin a new cluster: two nodes begin empty, or as its header says.
+    /// One node may have lost its disk or loaded it again, so it is enough only if it is the only member.
+    pub(crate) fn nodes_of_new_cluster(&self, config: Config) -> Option<NodeSet> {
+        let mut first_steps = BTreeMap::new();
+        for step in self.own_steps() {
+            first_steps.entry(step.node).or_insert(step);
+        }
+
+        let nodes: NodeSet = first_steps.keys().copied().collect();
+        let is_as_stated = self.has_stated_start && self.follows_from_header(&first_steps, config);
+        let beginners = if is_as_stated { nodes } else { self.empty_beginners(&first_steps) };
+        let needed = if self.has_one_member() { 1 } else { 2 };
+        (beginners.len() >= needed).then_some(nodes)
+    }
+
+    /// Whether Raft allows each node's steps up to its first own one. A later part of a run may repeat the header of the
+    /// first part, whose states are then out of date.
+    fn follows_from_header(&self, first_steps: &BTreeMap<NodeId, NodeStep<'_>>, config: Config) -> bool {
+        let mut irregular_steps = Replay::new(self, config);
+        irregular_steps.all(|step| first_steps.get(&step.node).is_none_or(|first| first.number < step.number))
+    }
+
+    /// The nodes that begin empty. There are none if a node begins as leader.
+    fn empty_beginners(&self, first_steps: &BTreeMap<NodeId, NodeStep<'_>>) -> NodeSet {
+        let mut in_order = Vec::from_iter(first_steps.values());
+        in_order.sort_by_key(|step| step.number);
+
         let mut empty = NodeSet::default();
-        for (node, step) in self.own_steps() {
-            let is_first = seen.insert(node);
-            let Some(state) = step.state.as_ref().filter(|_| is_first) else { continue };
+        for &NodeStep { node, recorded: step, .. } in in_order {
+            let Some(state) = &step.state else { continue };
             // The only member wins its election in its first step.
-            if state.role == Role::Leader && !has_one_member {
-                return None;
+            if state.role == Role::Leader && !self.has_one_member() {
+                return NodeSet::default();
             }
 
             // A node adopts the term of another, whose first elections may have failed.
@@ -49,8 +72,11 @@ impl Recording {
                 empty.insert(node);
             }
         }
-        let needed = if has_one_member { 1 } else { 2 };
-        (empty.len() >= needed).then_some(seen)
+        empty
+    }
+
+    fn has_one_member(&self) -> bool {
+        self.names.len() == 1 || self.options.iter().any(|option| option == "members=1")
     }
 
     /// Whether the step with this number may break its rule only because the members have changed.

@@ -24,10 +24,10 @@ pub(crate) struct AssumedOrder {
 
 /// A step that has a line of a node.
 #[derive(Clone, Copy)]
-struct NodeStep<'a> {
-    number: u64,
-    node: NodeId,
-    recorded: &'a TraceStep,
+pub(super) struct NodeStep<'a> {
+    pub number: u64,
+    pub node: NodeId,
+    pub recorded: &'a TraceStep,
 }
 
 impl NodeStep<'_> {
@@ -86,13 +86,13 @@ impl Recording {
 
     /// The node and the file of each line that a harness would not write.
     pub(super) fn own_lines(&self) -> impl Iterator<Item = (NodeId, u16)> {
-        self.own_steps().map(|(node, step)| (node, step.location.file))
+        self.own_steps().map(|step| (step.node, step.file()))
     }
 
-    /// The steps that a harness would not log, each with its node.
-    pub(super) fn own_steps(&self) -> impl Iterator<Item = (NodeId, &TraceStep)> {
+    /// The steps that a harness would not log.
+    pub(super) fn own_steps(&self) -> impl Iterator<Item = NodeStep<'_>> {
         let mut crashes = BTreeSet::new();
-        self.node_steps().filter_map(move |step| {
+        self.node_steps().filter(move |step| {
             let line = (step.node, step.file());
             let is_own_event = match step.recorded.event {
                 Event::Crash(_) => {
@@ -102,7 +102,7 @@ impl Recording {
                 Event::Restart(_) => !crashes.contains(&line),
                 _ => true,
             };
-            (is_own_event && step.recorded.records(Fields::TERM)).then_some((step.node, step.recorded))
+            is_own_event && step.recorded.records(Fields::TERM)
         })
     }
 

@@ -7,6 +7,7 @@ use crate::judge::judge;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::protocol;
+use synod::session::Session;
 use synod::session::trace::trace;
 
 /// Every script command that acts on a Raft cluster and spares its disks, some after one that they need. The letters
@@ -49,6 +50,15 @@ const COMMANDS: [&str; 35] = [
     "back 2",
 ];
 
+/// How a run begins: with empty nodes, or in a state that can occur with three members or five.
+const BEGINNINGS: [&[&str]; 5] = [
+    &["timeout n1", "settle"],
+    &["timeout n2", "settle"],
+    &["given n1 1,1,2; n2 1,1,2; n3 1,1", "timeout n1", "settle"],
+    &["given n1 1,2 leader; n2 1,2; n3 1", "run 100ms"],
+    &["given n2 1 term=3; n3 1 term=3", "timeout n3", "settle"],
+];
+
 /// How many commands a run tries.
 const COMMANDS_PER_RUN: usize = 25;
 
@@ -81,7 +91,7 @@ impl Run {
         let mut session = session("raft", &settings);
 
         let mut commands = BTreeSet::new();
-        for line in ["timeout n1", "settle"] {
+        for line in BEGINNINGS[rng.below(BEGINNINGS.len())] {
             session.read(line, &mut |_| {}).unwrap();
         }
         for _ in 0..COMMANDS_PER_RUN {
@@ -98,11 +108,22 @@ impl Run {
             }
             let _ = session.read(rng.one_of(&["step", "step 5", "settle"]), &mut |_| {});
         }
+        Run { commands, ..Run::of(&session) }
+    }
 
+    fn scripted(settings: &[(&str, &str)], script: &[&str]) -> Run {
+        let mut session = session("raft", settings);
+        for line in script {
+            session.read(line, &mut |_| {}).unwrap();
+        }
+        Run::of(&session)
+    }
+
+    fn of(session: &Session) -> Run {
         let text = trace(session.history(), session.history().cursor());
         let (header, lines) = text.split_once('\n').unwrap();
         let lines = lines.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-        Run { header: header.into(), lines, commands }
+        Run { header: header.into(), lines, commands: BTreeSet::new() }
     }
 
     /// The files of the run. `name_of` chooses the file of a line, given its index.
@@ -171,14 +192,40 @@ fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static s
 fn two_runs_of_a_single_member_are_not_convicted() {
     for settings in [&[("nodes", "1")][..], &[("nodes", "3"), ("option", "members=1")]] {
         let files = ["x=1", "y=2"].map(|write| {
-            let mut session = session("raft", settings);
-            for line in ["timeout n1", "settle", &format!("write n1 {write}"), "settle"] {
-                session.read(line, &mut |_| {}).unwrap();
-            }
-            (write[..1].to_string(), trace(session.history(), session.history().cursor()))
+            let script = ["timeout n1", "settle", &format!("write n1 {write}"), "settle"];
+            Run::scripted(settings, &script).whole(&write[..1])
         });
-        assert_not_convicted(&files, &format!("{settings:?}"));
+        assert_not_convicted(&files.concat(), &format!("{settings:?}"));
     }
+}
+
+/// A run of five nodes that writes after one of the [`BEGINNINGS`].
+fn short_run(beginning: &[&str]) -> Run {
+    Run::scripted(&[("nodes", "5")], &[beginning, &["write leader x=1", "settle"]].concat())
+}
+
+#[test]
+fn runs_from_given_states_are_undecided_together() {
+    let runs = BEGINNINGS.map(short_run);
+    for [first, second] in [[0, 2], [2, 0], [2, 2], [3, 4], [4, 3]] {
+        let files = [runs[first].whole("first"), runs[second].whole("second")].concat();
+        let case = format!("{first}, {second}");
+        assert_eq!(assert_not_convicted(&files, &case), Some(3), "{case}");
+        assert_ne!(judged(&files, &["--accept", "one-run"]).0, Some(0), "{case}");
+    }
+}
+
+#[test]
+fn a_later_part_that_repeats_the_initial_states_begins_no_run() {
+    let forgets = ["timeout n1", "settle", "kill n2", "restart n2", "timeout n3", "settle"];
+    let script = [BEGINNINGS[2], &forgets].concat();
+    let run = Run::scripted(&[("nodes", "5"), ("bug", "forget-vote")], &script);
+    let cut = run.lines.iter().position(|line| line["kind"] == "restart").unwrap();
+
+    let (status, report) = judged(&run.files(|index, _| format!("part-{}", u8::from(index >= cut))), &[]);
+    let (_, whole) = judged(&run.whole("run"), &[]);
+    assert_eq!((status, &report["wrong"]["rule"]), (Some(1), &whole["wrong"]["rule"]), "{report:#}");
+    assert!(report["runs"].is_null(), "{report:#}");
 }
 
 /// `JUDGED_SEEDS=100 cargo test-full --test cli judge_own_runs` tries that many runs with each option.

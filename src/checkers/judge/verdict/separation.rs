@@ -5,10 +5,12 @@
 
 use super::reading::{self, Judged};
 use super::{JudgeError, JudgeOptions, Judgement, VerdictKind};
+use crate::catalog::Setup;
 use crate::checkers::judge::doubts::{Assumption, Doubt};
 use crate::checkers::judge::file::NamedPath;
 use crate::checkers::judge::input::Input;
 use crate::model::NodeSet;
+use std::sync::Arc;
 
 /// Checks the files as one run, or else as separate ones.
 pub(super) fn choose(files: &[NamedPath], options: &JudgeOptions) -> Judged {
@@ -47,8 +49,9 @@ fn later_starts(input: &Input, file_count: usize) -> Vec<usize> {
     let mut names = Vec::new();
     let mut begun = NodeSet::default();
     for file in 0..file_count {
-        let Some(run) = input.part(file..file + 1).first_run() else { continue };
-        let Some(nodes) = run.nodes_of_new_cluster() else { continue };
+        let Some(run) = input.part(file..file + 1).first_run().map(Arc::new) else { continue };
+        let Ok(setup) = Setup::of_recording(run.clone()) else { continue };
+        let Some(nodes) = run.nodes_of_new_cluster(setup.config) else { continue };
 
         let shares_node = !begun.intersection(nodes).is_empty();
         if shares_node || (!begun.is_empty() && run.names != names) {
@@ -56,7 +59,7 @@ fn later_starts(input: &Input, file_count: usize) -> Vec<usize> {
             begun = NodeSet::default();
         }
         begun = begun.union(nodes);
-        names = run.names;
+        names.clone_from(&run.names);
     }
     starts
 }
