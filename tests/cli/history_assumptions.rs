@@ -155,6 +155,9 @@ fn statuses() -> Vec<Case> {
         case(table("value,ok", "put,1,false;get,1,true;get,,false"), "--status write:false=fail", PASSES),
         case(table("value,status", "put,1,ok;put,2,nack;get,2,ok"), "--status write:nack=fail", PASSES),
         case(table("value,status", "put,1,ok;put,2,durable;get,1,ok"), "--status durable=ok", PASSES),
+        case(table("value,status", "put,1,ok;put,2,ok_after_retry;get,1,ok"), "ok_after_retry=ok", PASSES),
+        case(table("value,status", "put,1,ok;put,2,200 via leader;get,1,ok"), "200 via leader=ok", PASSES),
+        case(table("value,status", "put,1,ok;put,2,OK (1 timeout);get,1,ok"), "OK (1 timeout)=ok", PASSES),
         case(
             table("value,attempt,status", "append,a,1,timeout;append,a,2,ok;read,aa,1,ok"),
             "`attempt`",
@@ -236,6 +239,10 @@ fn a_pass_stands_if_a_status_means_no_reply_or_its_meaning_does_not_matter() {
         let rows = format!("put,,1,true,;cas,1,2,false,{reason};get,,,false,{reason};get,,2,true,");
         assert_result(&table("old,value,ok,error", &rows), &[], PASSES, "Linearizable");
     }
+    // A proxy may answer 503 although the store has applied the request.
+    let applied = table("value,status", "put,1,200;put,2,503;get,2,200");
+    assert_result(&applied, &[], PASSES, "`503` as an unknown outcome");
+    assert_result(&applied, &["--status", "503=fail"], FAILS, "Not linearizable");
     assert_result(
         &table("old,value,ok", "put,,1,true;cas,3,2,false;get,,1,true"),
         &[],

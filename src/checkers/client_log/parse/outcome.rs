@@ -157,6 +157,12 @@ pub(super) fn says_failed(cell: &str) -> bool {
     is_one_of(word, &FAILURE) && !is_one_of(word, &["fail"])
 }
 
+/// Whether a status begins like a success, as `ok after retry` and `200 from the leader` do.
+pub(super) fn begins_with_success(cell: &str) -> bool {
+    let first_word = cell.split(|ch: char| !ch.is_alphanumeric()).find(|word| !word.is_empty());
+    first_word.is_some_and(|word| !is_one_of(word, &NOTHING) && Outcome::of_text(word) == Outcome::Succeeded)
+}
+
 /// Reads a word for yes or no.
 pub(super) fn truth(cell: &str) -> Option<bool> {
     if is_one_of(cell, &YES) { Some(true) } else { is_one_of(cell, &NO).then_some(false) }
