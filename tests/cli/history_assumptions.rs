@@ -11,6 +11,7 @@ const UNREADABLE: i32 = 2;
 const UNDECIDED: i32 = 3;
 
 const HEADER: &str = "client,start,end,op,key,value";
+const TEST_BEGINS: &str = "INFO jepsen test runner - jepsen.core Running test";
 
 /// A history with doubts.
 struct Case {
@@ -82,9 +83,20 @@ fn columns_and_cells() -> Vec<Case> {
     ]
 }
 
+/// A `jepsen.log` in which a read misses a write, with this text between them.
+fn jepsen_log(between: &str) -> String {
+    let event = "INFO [2027-01-04 10:00:00,120] jepsen worker 0 - jepsen.util 0";
+    format!(
+        "{TEST_BEGINS}\n{event} :invoke :write 1\n{event} :ok :write 1\n{between}\n\
+         {event} :invoke :read nil\n{event} :ok :read nil\nINFO jepsen.core - Analyzing\n{{:valid? false}}"
+    )
+}
+
 fn texts_and_times() -> Vec<Case> {
     let same_second = ["write,x,1", "write,x,2", "read,x,1"].map(|call| format!("{call},10:00:00,10:00:00"));
     vec![
+        case(jepsen_log(TEST_BEGINS), "Running test", FAILS),
+        case(jepsen_log("=== second run ==="), "second run", FAILS),
         case(format!("{HEADER}\nA,0,1,put,x,1\n{HEADER}\nB,2,3,get,x,nil"), HEADER, FAILS),
         case(
             "# client start end op key value\nA 0 1 put x 1\n# client start end op key value\nB 2 3 get x nil",
@@ -339,6 +351,10 @@ fn what_is_known_to_be_harmless_needs_no_second_run() {
         wrapped(r#""test": "basic", "seed": 7, "initial": 3"#, "null"),
         pairs("starting\n2026/01/31 10:00:00 main.go:12: INFO ", "2026/01/31 10:00:01 main.go:40: INFO ")
             + "done",
+        jepsen_log(
+            "WARN [10:00:01] jepsen worker 1 - jepsen.generator.interpreter Crashed\n\tat store.Client.get",
+        ),
+        jepsen_log("INFO [10:00:01] n1 stderr - maelstrom.process Elected in term 2"),
         jepsen(&[
             ["write", "1, :index 0, :time 5, :v 2", "1, :index 1"],
             ["read", "nil, :index 2, :v 2", "nil, :index 3"],
@@ -398,20 +414,39 @@ fn only_a_typed_history_means_its_writes_as_the_source_of_their_values() {
 }
 
 #[test]
-fn a_history_of_maelstrom_gets_a_verdict_in_one_run() {
-    let history = |result: u32| {
-        format!(
-            "{{:type :invoke, :f :read, :value [0 nil], :time 18, :process 0, :index 0}}
-             {{:type :fail, :f :read, :value [0 nil], :time 25, :process 0, :error [:key-does-not-exist \"no\"], :index 1}}
-             {{:type :info, :f :start-partition, :value :one, :time 30, :process :nemesis, :index 2}}
-             {{:type :invoke, :f :write, :value [0 3], :time 41, :process 1, :index 3}}
-             {{:type :info, :f :write, :value [0 3], :time 52, :process 1, :error :net-timeout, :index 4}}
-             {{:type :invoke, :f :read, :value [0 nil], :time 63, :process 0, :index 5}}
-             {{:type :ok, :f :read, :value [0 {result}], :time 74, :process 0, :index 6}}"
-        )
-    };
-    assert_result(&history(3), &["--initial", "nil"], PASSES, "Linearizable");
-    assert_result(&history(4), &["--initial", "nil"], FAILS, "Not linearizable");
+fn each_file_of_maelstrom_gets_a_verdict_in_one_run() {
+    for (last_read, status, verdict) in
+        [("[0 4]", PASSES, "Linearizable"), ("[0 2]", FAILS, "Not linearizable")]
+    {
+        let events = [
+            ["0", ":invoke", ":read", "[0 nil]", ""],
+            ["0", ":fail", ":read", "[0 nil]", "[:key-does-not-exist \"no\"]"],
+            [":nemesis", ":info", ":start-partition", "[:isolated {\"n1\" #{\"n2\"}}]", ""],
+            ["1", ":invoke", ":write", "[0 3]", ""],
+            ["1", ":info", ":write", "[0 3]", ":net-timeout"],
+            ["0", ":invoke", ":cas", "[0 [1 2]]", ""],
+            ["0", ":fail", ":cas", "[0 [1 2]]", "[:precondition-failed \"found 3\"]"],
+            ["0", ":invoke", ":cas", "[0 [3 4]]", ""],
+            ["0", ":ok", ":cas", "[0 [3 4]]", ""],
+            ["0", ":invoke", ":read", "[0 nil]", ""],
+            ["0", ":ok", ":read", last_read, ""],
+        ];
+
+        let [mut edn, mut txt, mut log] = [const { String::new() }; 3];
+        for (index, event @ [process, kind, function, value, error]) in events.iter().enumerate() {
+            let error = if error.is_empty() { String::new() } else { format!(":error {error}, ") };
+            edn += &format!(
+                "{{:type {kind}, :f {function}, :value {value}, :time {index}000, :process {process}, {error}:index {index}}}\n"
+            );
+            let columns = event.join("\t");
+            txt += &format!("{}\n", columns.trim_end());
+            log +=
+                &format!("2027-01-04 10:00:00,120{{GMT}}\tINFO\t[jepsen worker 0] jepsen.util: {columns}\n");
+        }
+        for file in [edn, txt, log] {
+            assert_result(&file, &["--initial", "nil"], status, verdict);
+        }
+    }
 }
 
 #[test]

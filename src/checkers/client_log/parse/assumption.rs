@@ -1,5 +1,6 @@
 //! What a verdict would have to take for granted.
 
+use super::input::LineCounter;
 use crate::model::linearizability::operation::InitialValue;
 use crate::util::text::escape_controls;
 
@@ -40,6 +41,14 @@ pub(crate) struct Excerpt {
 }
 
 impl Assumption {
+    /// That this `unread` part of a file's `text` does not matter.
+    pub(super) fn about_text(text: &str, unread: &str) -> Assumption {
+        Assumption::Text(Excerpt {
+            line: LineCounter::new(text).advance_to(unread),
+            text: unread.trim().into(),
+        })
+    }
+
     /// The name by which `--accept` confirms it. Initial values are confirmed by stating them.
     pub(crate) fn name(&self) -> Option<String> {
         let name = match self {
