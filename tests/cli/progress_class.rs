@@ -224,6 +224,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
         ["progress.toml", "a.toml"],
         ["progress.toml", "laptop/progress.toml"],
         ["a.txt", "b.json"],
+        ["progress.toml", "progress.toml.week2"],
     ] {
         let place = with_files(&[
             (&format!("bob/{first_file}"), &first),
@@ -231,6 +232,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
             ("bob/progress.backup-1.toml", &backup),
             ("bob/old/progress.damaged-2.toml", &backup[..40]),
             ("bob/progress.toml.swp", ""),
+            ("bob/progress.toml.sig", "-----BEGIN SIGNATURE-----"),
             ("bob/settings.toml", "schema = 1"),
             ("bob/lesson.toml", own_lesson()),
             ("bob/progress-notes.md", "[lessons](lessons.md)"),
@@ -245,13 +247,45 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
 fn a_damaged_file_is_reported_beside_the_results_of_the_others() {
     let whole = progress(&[("quorum", true, &[])]).text();
     let newer = whole.replace("schema = 1", "schema = 2");
-    for (file, text) in [("week2.toml", &whole[..40]), ("progress (1).toml", ""), ("week2.toml", &newer)] {
+    for (file, text) in [
+        ("week2.toml", &whole[..40]),
+        ("progress (1).toml", ""),
+        ("progress.toml", "?"),
+        ("progress.toml.txt", ""),
+        ("week2.toml", &newer),
+    ] {
         let place = with_files(&[("bob/week1.toml", &whole), (&format!("bob/{file}"), text)]);
         let bob = &as_json(&place, &[])["students"][0];
         assert!(bob["finished"] == 1 && bob["error"].as_str().unwrap().contains(file), "{bob}");
         assert_in_order(&report(&place, &[]), &["bob", "1 of 1", file]);
         assert_in_order(&report(&place, &["--csv"]), &["\nbob,1,1,", "finished,", file]);
     }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_link_to_a_directory_is_followed_but_not_to_the_class_or_far() {
+    let finished = |lesson| progress(&[(lesson, true, &[])]).text();
+    let place = with_files(&[
+        ("ann/progress.toml", &finished("quorum")),
+        ("bob/notes.md", ""),
+        ("../home/synod/progress.toml", &finished("one-server")),
+        ("../home/a/b/c/progress.toml", &finished("paxos-duel")),
+    ]);
+    for (link, target) in [
+        ("class/bob/state", "../../home"),
+        ("class/bob/class", ".."),
+        ("class/bob/all", "../.."),
+        ("class/bob/itself", "."),
+        ("class/bob/circle", "circle"),
+        ("home/again", "."),
+    ] {
+        std::os::unix::fs::symlink(target, place.path(link)).unwrap();
+    }
+
+    let bob = &as_json(&place, &[])["students"][1];
+    let figures = ["file", "finished", "error"].map(|name| &bob[name]);
+    assert_eq!(json!(figures), json!(["class/bob/state/synod/progress.toml", 1, null]));
 }
 
 /// A class in which Ann has these results.

@@ -8,12 +8,16 @@ use crate::storage::files;
 use crate::teaching::progress::record::{Progress, looks_like_progress};
 use crate::teaching::progress::store::{FILE, read_progress_file};
 use crate::util::text::escape_controls;
+use std::collections::{BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
 
 /// How much of a file is read to tell whether it is progress.
 const SEARCHED_BYTES: u64 = 4096;
-/// The extensions of progress files. Mail programs and editors may add another one, as in `progress.toml.txt`.
+/// How many levels of directories are searched behind a link, which may lead to a large tree.
+const LINKED_LEVELS: usize = 3;
 const EXTENSIONS: [&str; 2] = ["toml", "json"];
+/// What mail programs and editors may add to the name of a file that they save.
+const ADDED_EXTENSION: &str = ".txt";
 const ARCHIVES: [&str; 5] = ["zip", "tar", "tgz", "rar", "7z"];
 /// How the names of the copies begin that synod keeps in its state folder.
 const BACKUPS: [&str; 2] = ["progress.backup-", "progress.damaged-"];
@@ -159,14 +163,29 @@ fn has_extension(file: &Path, extensions: &[&str]) -> bool {
     lowercase_name(file).split('.').skip(1).any(|extension| extensions.contains(&extension))
 }
 
-/// The progress files at any depth. A link to a directory is not followed, because it may lead anywhere.
-fn progress_files_under(folder: &Path) -> Vec<PathBuf> {
+/// The progress files at any depth, and in the first [`LINKED_LEVELS`] behind a link. Each directory is searched once.
+fn progress_files_under(student: &Path) -> Vec<PathBuf> {
+    // A link to the class's directory, or to one above it, would add the other students.
+    let class = student.parent().and_then(|class| class.canonicalize().ok()).unwrap_or_default();
+    let mut searched: BTreeSet<PathBuf> = class.ancestors().map(PathBuf::from).collect();
+
+    // Each directory with the levels that are left, if it lies behind a link. Those come last, the nearest first.
+    let mut folders = VecDeque::from([(student.to_path_buf(), None::<usize>)]);
     let mut files = Vec::new();
-    for entry in paths_in(folder).unwrap_or_default() {
-        if entry.is_dir() && !entry.is_symlink() {
-            files.extend(progress_files_under(&entry));
-        } else if is_progress_file(&entry) {
-            files.push(entry);
+    while let Some((folder, levels)) = folders.pop_front() {
+        if levels == Some(0) || !folder.canonicalize().is_ok_and(|real| searched.insert(real)) {
+            continue;
+        }
+
+        let (subfolders, others): (Vec<_>, Vec<_>) =
+            paths_in(&folder).unwrap_or_default().into_iter().partition(|entry| entry.is_dir());
+        files.extend(others.into_iter().filter(|file| is_progress_file(file)));
+        for subfolder in subfolders {
+            match levels {
+                Some(levels) => folders.push_back((subfolder, Some(levels - 1))),
+                None if subfolder.is_symlink() => folders.push_back((subfolder, Some(LINKED_LEVELS))),
+                None => folders.push_front((subfolder, None)),
+            }
         }
     }
     files
@@ -179,9 +198,10 @@ fn is_progress_file(file: &Path) -> bool {
     if BACKUPS.iter().any(|backup| name.starts_with(backup)) {
         return false;
     }
-    let is_editors_file = name.ends_with(".swp") || name.ends_with('~');
-    if name.starts_with("progress") && has_extension(file, &EXTENSIONS) {
-        return !is_editors_file;
+
+    let extension = name.trim_suffix(ADDED_EXTENSION).rsplit_once('.').map(|(_, extension)| extension);
+    if name.starts_with("progress") && extension.is_some_and(|extension| EXTENSIONS.contains(&extension)) {
+        return true;
     }
     file.is_file()
         && files::read_prefix(file, SEARCHED_BYTES)
