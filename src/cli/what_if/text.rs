@@ -202,6 +202,9 @@ impl<'a> Printer<'a> {
         for server in &self.arguments.cluster.servers {
             command += &format!(" --server {}", quoted(server));
         }
+        if let Some(seconds) = self.arguments.cluster.timeout {
+            command += &format!(" --timeout {seconds}");
+        }
         self.catalog.fill(key, &[("line", command.into())])
     }
 

@@ -125,6 +125,19 @@ fn a_server_that_hangs_leaves_the_verdict_undecided() {
 }
 
 #[test]
+fn the_command_for_the_lab_repeats_the_server_and_its_time_limit() {
+    if !has_python() {
+        return;
+    }
+    let edits = &[("is_current and is_free and is_up_to_date", "is_current")];
+    let place = with_server(&Change { protocol: "raft", name: "always-votes", harm: Harm::Unsafe, edits });
+    let options = ["what-if", "--nodes", "3", "--steps", "300", "--timeout", "70"];
+    let output = place.synod(&[&options[..], &SERVER].concat());
+    let command = format!("synod lab run.synod --server '{}' --timeout 70\n", SERVER[1]);
+    assert!(output.out.ends_with(&command), "{output:?}");
+}
+
+#[test]
 fn a_server_that_leaves_every_step_to_synod_is_not_passed() {
     if !has_python() {
         return;
