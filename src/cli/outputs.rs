@@ -10,14 +10,17 @@ use std::path::Path;
 const PICTURE_EXTENSIONS: [&str; 4] = ["svg", "mmd", "html", "txt"];
 /// How much of an existing file is read to tell what it is.
 const SEARCHED_BYTES: u64 = 1024 * 1024;
+/// The line in the head of every page.
+const PAGE_MARK: &str = "<meta name=\"generator\" content=\"synod\">";
 /// What precedes the command on an answer key. No other page has it.
 const KEY_MARK: &str = "<p class=\"dim\"><code>synod practice --sheet ";
 
 /// What an option writes.
 #[derive(Clone, Copy)]
 pub enum Content<'a> {
-    /// A picture or a page, which includes the questions of an exam.
     Picture,
+    /// Any HTML but an answer key.
+    Page,
     Mermaid,
     Trace,
     /// A script that synod has found.
@@ -34,7 +37,7 @@ impl Content<'_> {
         let comment = match self {
             Content::Mermaid => "%%",
             Content::Script => "#",
-            Content::Picture | Content::Trace | Content::Key { .. } => return text.into(),
+            Content::Picture | Content::Page | Content::Trace | Content::Key { .. } => return text.into(),
         };
         let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
         format!("{text}{comment} synod {checksum:08x}\n")
@@ -55,12 +58,17 @@ impl Content<'_> {
 
         match self {
             Content::Picture => is_picture,
+            Content::Page => is_picture || (!is_key && is_own_page(old)),
             Content::Mermaid => is_picture || self.has_marked(old),
             Content::Script => self.has_marked(old),
             Content::Trace => is_own_trace(old),
             Content::Key { fingerprint } => is_key && old.contains(&format!(" {fingerprint}</p>")),
         }
     }
+}
+
+fn is_own_page(text: &str) -> bool {
+    text.starts_with("<!DOCTYPE html>") && text.lines().any(|line| line == PAGE_MARK)
 }
 
 fn is_own_trace(text: &str) -> bool {

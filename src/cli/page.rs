@@ -59,7 +59,7 @@ fn write_page(
 ) -> CommandResult {
     let mut renderer = DiagramRenderer::new(theme);
     if arguments.revise {
-        let output = open_output(None, arguments.output.as_deref(), Content::Picture)?;
+        let output = open_output(None, arguments.output.as_deref(), Content::Page)?;
         return report::write_or_print(output, &revise::page(&renderer, catalog.language));
     }
 
@@ -68,7 +68,7 @@ fn write_page(
     // Opening the output once for each source checks that it is none of them.
     let mut output = None;
     for source in &sources {
-        output = open_output(Some(source), arguments.output.as_deref(), Content::Picture)?;
+        output = open_output(Some(source), arguments.output.as_deref(), Content::Page)?;
     }
 
     let with_detail = catalog.language.is_detailed();

@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Kind {
     Trace,
-    PictureOrPage,
+    Picture,
+    Page,
     Mermaid,
     Key,
     Script,
@@ -17,10 +18,10 @@ enum Kind {
 /// Every option that writes a file, at the end of a command line that is quick and does write it.
 const OUTPUTS: [(&str, Kind); 7] = [
     ("play in.synod --trace", Kind::Trace),
-    ("diagram in.synod --format text --output", Kind::PictureOrPage),
+    ("diagram in.synod --format text --output", Kind::Picture),
     ("diagram in.synod --format mermaid --output", Kind::Mermaid),
-    ("page in.synod --output", Kind::PictureOrPage),
-    ("practice --sheet 1 electable --seed 1 --key key.html --output", Kind::PictureOrPage),
+    ("page in.synod --output", Kind::Page),
+    ("practice --sheet 1 electable --seed 1 --key key.html --output", Kind::Page),
     ("practice --sheet 1 electable --seed 1 --key", Kind::Key),
     ("what-if --bug lead-at-once --nodes 3 --steps 200 --output", Kind::Script),
 ];
@@ -103,7 +104,7 @@ fn an_empty_file_is_replaced_and_a_picture_or_a_page_replaces_a_file_with_such_a
     for (line, kind) in OUTPUTS {
         assert!(replaces(line, "empty.py", ""), "{line}");
         for file in ["a.svg", "a.mmd", "a.HTML", "a.txt"] {
-            let is_picture_or_page = matches!(kind, Kind::PictureOrPage | Kind::Mermaid);
+            let is_picture_or_page = matches!(kind, Kind::Picture | Kind::Page | Kind::Mermaid);
             assert_eq!(replaces(line, file, WORK), is_picture_or_page, "{line} {file}");
         }
     }
@@ -115,10 +116,19 @@ fn marked_output_is_replaced_only_by_its_own_kind() {
     for (earlier_line, earlier) in OUTPUTS {
         let contents = output_of(earlier_line);
         for (line, kind) in OUTPUTS {
-            let is_safe = kind == earlier && kind != Kind::PictureOrPage;
+            let is_safe = kind == earlier && kind != Kind::Picture;
             assert_eq!(replaces(line, "old", &contents), is_safe, "{earlier_line}, then {line}");
         }
     }
+}
+
+#[test]
+fn a_page_of_any_name_can_be_written_again() {
+    let line = "page in.synod --output";
+    let page = output_of(line);
+    assert!(replaces(line, "page.htm", &page));
+    assert!(!replaces(line, "page.htm", "<!DOCTYPE html>\n<title>Notes on synod</title>"));
+    assert!(!replaces(line, "notes.md", &format!("{WORK}\n{page}")));
 }
 
 #[test]
@@ -139,6 +149,7 @@ fn a_key_is_replaced_only_by_the_key_of_the_same_exam() {
     for (line, _) in OUTPUTS {
         assert!(!replaces(line, "exam-key.html", &key), "{line}");
     }
+    assert!(!replaces("page in.synod --output", "exam-key.htm", &key));
     assert!(!replaces("practice --sheet 2 electable --seed 2 --key", "exam-key.html", &key));
     assert!(replaces("practice --sheet 1 electable --seed 2 --title Quiz --key", "exam-key.html", &key));
 }

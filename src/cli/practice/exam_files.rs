@@ -20,7 +20,7 @@ pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCa
             .with("file", key.display().to_string())
             .into());
     }
-    let exam_file = open_output(None, arguments.output.as_deref(), Content::Picture)?;
+    let exam_file = open_output(None, arguments.output.as_deref(), Content::Page)?;
 
     let sheet = Sheet::new(exam, catalog.language)?;
     let key_file = open_output(None, key_path.as_deref(), Content::Key { fingerprint: &sheet.fingerprint })?;
