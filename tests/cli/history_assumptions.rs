@@ -468,3 +468,20 @@ fn a_refusal_names_its_cause() {
     let advised = "C1: |-write(1)-| |-append(x)-| |-read() -> 1x-| |-write(\"?\")-|";
     assert_result(advised, &[], PASSES, "Linearizable");
 }
+
+#[test]
+fn the_advice_for_a_written_question_mark_works_in_csv() {
+    const ADVISED: &str = r#""""?""""#;
+    for refused in ["?", r#""?""#] {
+        assert_result(
+            &table("value", &format!("write,{refused}")),
+            &[],
+            UNREADABLE,
+            &format!("`{ADVISED}` in CSV"),
+        );
+    }
+
+    let log = |result| table("value", &format!("write,{ADVISED};read,{result}"));
+    assert_result(&log(ADVISED), &[], PASSES, r#"read → "?""#);
+    assert_result(&log("nil"), &[], FAILS, r#"write "?""#);
+}
