@@ -83,7 +83,7 @@ impl Violation<'_> {
         let mut examples: BTreeMap<String, Excerpt> = BTreeMap::new();
         for operation in &self.operations {
             for (key, action) in operation.steps() {
-                if let Some(value) = values_in(action).find(|value| is_collection(value)) {
+                if let Some(value) = action.values().find(|value| is_collection(value)) {
                     let excerpt = || Excerpt { line: operation.line, text: value.clone() };
                     examples.entry(key.into()).or_insert_with(excerpt);
                 }
@@ -165,17 +165,6 @@ fn confirms_client_order(operations: &[Operation]) -> bool {
         let previous_end = last_ends.insert(&operation.client, operation.end.unwrap_or(operation.start));
         previous_end.is_none_or(|end| end <= operation.start)
     })
-}
-
-/// The values that an action on one key names, except `nil`.
-fn values_in(action: &Action) -> impl Iterator<Item = &String> {
-    let values = match action {
-        Action::Read(value) | Action::Write(value) => [value.as_ref(), None],
-        Action::Append(text) => [Some(text), None],
-        Action::Cas { expected, new, .. } => [expected.as_ref(), new.as_ref()],
-        Action::OpenRead(_) | Action::Transaction(_) => [None, None],
-    };
-    values.into_iter().flatten()
 }
 
 /// Whether a value is a list, a tuple, a map or a set, as EDN, JSON and most languages print them.

@@ -149,6 +149,28 @@ impl Operation {
 }
 
 impl Action {
+    /// The values that an action on one key names, except `nil`.
+    pub(crate) fn values(&self) -> impl Iterator<Item = &String> {
+        let values = match self {
+            Action::Read(value) | Action::Write(value) => [value.as_ref(), None],
+            Action::Append(text) => [Some(text), None],
+            Action::Cas { expected, new, .. } => [expected.as_ref(), new.as_ref()],
+            Action::OpenRead(_) | Action::Transaction(_) => [None, None],
+        };
+        values.into_iter().flatten()
+    }
+
+    /// Like [`Self::values`], to change them.
+    pub(crate) fn values_mut(&mut self) -> impl Iterator<Item = &mut String> {
+        let values = match self {
+            Action::Read(value) | Action::Write(value) => [value.as_mut(), None],
+            Action::Append(text) => [Some(text), None],
+            Action::Cas { expected, new, .. } => [expected.as_mut(), new.as_mut()],
+            Action::OpenRead(_) | Action::Transaction(_) => [None, None],
+        };
+        values.into_iter().flatten()
+    }
+
     /// The result as text, if the action has one.
     fn result(&self) -> Option<String> {
         match self {

@@ -24,32 +24,21 @@ pub(super) fn decode(operations: &mut [Operation]) {
         if let Action::Transaction(steps) = action {
             for (step_key, step) in steps {
                 keys.push(step_key);
-                values.extend(values_in(step));
+                values.extend(step.values_mut());
             }
         } else if keys_with_appends.contains(key) {
             // Appending turns every value of a key into a string, so there is nothing to keep apart.
-            for form in values_in(action) {
+            for form in action.values_mut() {
                 *form = value(form).unwrap_or_default();
             }
         } else {
-            values.extend(values_in(action));
+            values.extend(action.values_mut());
         }
         keys.push(key);
     }
 
     decode_together(keys);
     decode_together(values);
-}
-
-/// The forms of the values in an action on a single key.
-fn values_in(action: &mut Action) -> impl Iterator<Item = &mut String> {
-    let forms = match action {
-        Action::Read(form) | Action::Write(form) => [form.as_mut(), None],
-        Action::Append(form) => [Some(form), None],
-        Action::Cas { expected, new, .. } => [expected.as_mut(), new.as_mut()],
-        Action::OpenRead(_) | Action::Transaction(_) => [None, None],
-    };
-    forms.into_iter().flatten()
 }
 
 /// Decodes forms that are compared with each other.
