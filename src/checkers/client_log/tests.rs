@@ -112,7 +112,7 @@ fn cut_off(
 
 /// Asserts that the prefix fails, that it is the key's history up to its last reply, and that no shorter one fails.
 fn assert_shortest(history: &[Operation], prefix: &FailingPrefix) {
-    let last = &prefix.operations[prefix.last];
+    let last = prefix.blamed();
     let last_reply = (last.end.unwrap(), last.line);
 
     let mut expected = cut_off(history, last, |reply| reply <= last_reply);
@@ -335,7 +335,7 @@ fn many_lost_replies_do_not_hide_an_impossible_read() {
     };
     let text = (0..40).map(round).collect::<String>() + "C 100 101 read x nil";
     let Verdict::NotLinearizable(prefix) = check(&parse(&text).unwrap(), &|| false) else { panic!() };
-    assert_eq!((prefix.operations[prefix.last].line, prefix.is_shortest), (121, true));
+    assert_eq!((prefix.blamed().line, prefix.is_shortest), (121, true));
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub(crate) fn assumptions_of_violation(
     let mut violation = Violation {
         history,
         operations: longest_calls(history).into_owned(),
-        blamed: prefix.as_ref().map(|prefix| prefix.operations[prefix.last].clone()),
+        blamed: prefix.as_ref().map(|prefix| prefix.blamed().clone()),
         other_prefix: None,
         has_numbered_clients: false,
         is_expired,
@@ -131,7 +131,7 @@ impl Violation<'_> {
             let Verdict::NotLinearizable(prefix) = check(&operations, initial, self.is_expired) else {
                 return false;
             };
-            let last = prefix.operations[prefix.last].clone();
+            let last = prefix.blamed().clone();
             if !blamed.is_some_and(|blamed| is_same(&blamed, &last)) {
                 self.other_prefix = Some(prefix);
             }

@@ -3,12 +3,11 @@
 use super::notes::{about_columns, as_option, meaning, quoted};
 use super::source::Source;
 use super::{Conclusion, Findings};
-use crate::checkers::client_log::{Assumption, ClientHistory, Column, Doubt, Excerpt, Override, Overrides};
+use crate::checkers::client_log::{Assumption, ClientHistory, Column, Doubt, Excerpt, Override};
 use crate::cli::undecided::{Confirmation, Undecided};
 use crate::model::UiText;
-use crate::model::linearizability::operation::{InitialValue, Operation, Word};
+use crate::model::linearizability::operation::{InitialValue, Word};
 use crate::util::text::join;
-use std::collections::BTreeSet;
 
 /// A verdict that the user has yet to confirm.
 pub(super) struct Withheld {
@@ -49,8 +48,7 @@ impl Withheld {
             }
             answered.extend(open);
 
-            let mut overrides = Overrides(source.overrides.0.clone());
-            overrides.0.extend(answered.iter().map(|question| question.answer.clone()));
+            let overrides = source.overrides.with(answered.iter().map(|question| question.answer.clone()));
             let history = source.read(&overrides).ok()?;
             reread = Some(Findings::with_comments(history, source, &overrides, is_expired));
         }
@@ -193,9 +191,7 @@ fn unstated_as_nil(history: &ClientHistory) -> Vec<InitialValue> {
     }
 
     // A value for all keys would replace those that are stated.
-    let steps = history.operations.iter().flat_map(Operation::steps);
-    let keys: BTreeSet<&str> = steps.map(|(key, _)| key).collect();
-    let open = keys.into_iter().filter(|key| !history.initial.is_stated_for(key));
+    let open = history.keys().into_iter().filter(|key| !history.initial.is_stated_for(key));
     open.map(|key| InitialValue { key: (!key.is_empty()).then(|| key.into()), value: None }).collect()
 }
 

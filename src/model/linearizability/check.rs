@@ -53,6 +53,13 @@ pub(crate) struct FailingPrefix {
     pub has_all_keys: bool,
 }
 
+impl FailingPrefix {
+    /// The operation whose reply no order explains.
+    pub(crate) fn blamed(&self) -> &Operation {
+        &self.operations[self.last]
+    }
+}
+
 /// The reply to an operation. Simultaneous replies are ordered by the indexes of their operations.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Reply {

@@ -12,7 +12,7 @@ use super::input::{Parsed, Problem};
 use super::jepsen;
 use super::layout::{self, Envelope, Layout};
 use super::overrides::Overrides;
-use crate::model::linearizability::operation::{InitialValue, Operation, is_nil};
+use crate::model::linearizability::operation::{InitialValue, is_nil};
 use crate::util::text::join;
 use std::collections::BTreeSet;
 
@@ -60,8 +60,6 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
 /// Reads the value of all keys, or an object with one for each. `None` if it may mean something else. `list` is the text
 /// of the operations.
 fn initial_values(form: &str, list: &str, history: &ClientHistory) -> Option<Vec<InitialValue>> {
-    let keys: BTreeSet<&str> =
-        history.operations.iter().flat_map(Operation::steps).map(|(key, _)| key).collect();
     // A word that no operation has, such as "empty", may describe the store.
     if form.strip_circumfix('"', '"').is_some_and(|word| !list.contains(word)) {
         return None;
@@ -72,6 +70,7 @@ fn initial_values(form: &str, list: &str, history: &ClientHistory) -> Option<Vec
 
     // An object that names no key may instead be the value of all.
     let fields = read_fields(form).ok()?;
+    let keys = history.keys();
     if !fields.is_empty() && !fields.iter().any(|field| keys.contains(&*field.name)) {
         return None;
     }

@@ -46,10 +46,15 @@ impl Override {
 }
 
 /// Of two options that apply, the later one counts.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Overrides(pub Vec<Override>);
 
 impl Overrides {
+    /// These options, followed by others.
+    pub(crate) fn with(&self, later: impl IntoIterator<Item = Override>) -> Overrides {
+        Overrides(self.0.iter().cloned().chain(later).collect())
+    }
+
     pub(crate) fn headings(&self) -> impl Iterator<Item = &str> {
         self.0.iter().filter_map(|option| match option {
             Override::Column(heading, _) => Some(heading.as_str()),

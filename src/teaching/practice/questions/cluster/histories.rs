@@ -63,7 +63,7 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
         }
         // The history should fail only because of real time.
         Verdict::NotLinearizable(prefix) if is_sequentially_consistent(&history) => {
-            let read = &prefix.operations[prefix.last];
+            let read = prefix.blamed();
             let why =
                 text("no-order").with("client", read.client.to_string()).with("operation", read.label());
             Some(yes_or_no(history, "real-time-forbids", text("not-linearizable"), why))
