@@ -16,26 +16,37 @@ const BULLET: &str = "- ";
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Confirmation {
     /// With its dashes.
-    pub flag: &'static str,
-    pub value: String,
+    flag: &'static str,
+    value: Option<String>,
 }
 
 impl Confirmation {
+    pub fn new(flag: &'static str, value: String) -> Confirmation {
+        Confirmation { flag, value: Some(value) }
+    }
+
+    /// An option that takes no value.
+    pub fn switch(flag: &'static str) -> Confirmation {
+        Confirmation { flag, value: None }
+    }
+
     /// `--accept NAME`, which never changes how the input is read.
     pub fn accept(name: impl Into<String>) -> Confirmation {
-        Confirmation { flag: "--accept", value: name.into() }
+        Confirmation::new("--accept", name.into())
     }
 
     /// The option as one argument without quotes, which is how `confirm` lists it in JSON.
     pub fn argument(&self) -> String {
-        format!("{}={}", self.flag, self.value)
+        let Some(value) = &self.value else { return self.flag.into() };
+        format!("{}={value}", self.flag)
     }
 
     /// The option as it is typed in a shell.
     pub fn as_typed(&self) -> String {
+        let Some(value) = &self.value else { return self.flag.into() };
         // After a space, `-1` would be taken for another option.
-        let separator = if self.value.starts_with('-') { '=' } else { ' ' };
-        format!("{}{separator}{}", self.flag, quoted(&self.value))
+        let separator = if value.starts_with('-') { '=' } else { ' ' };
+        format!("{}{separator}{}", self.flag, quoted(value))
     }
 }
 

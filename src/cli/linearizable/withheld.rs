@@ -202,7 +202,7 @@ fn initial_option(initial: &InitialValue) -> Confirmation {
         Some(key) => format!("{}={value}", option_side(Some(key))),
         None => value,
     };
-    Confirmation { flag: "--initial", value }
+    Confirmation::new("--initial", value)
 }
 
 /// A key or a value in `--initial`, where an equals sign outside quotes would separate the two.
