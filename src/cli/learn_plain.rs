@@ -338,8 +338,11 @@ impl PlainLesson {
         }
 
         self.runner.assess_moves(WAIT_FOR_RESULT);
-        let count = before.step.saturating_sub(self.runner.facts().step);
-        self.print_message(&UiText::plain("exercise.undone").with("count", count));
+        let undone = match before.step.checked_sub(self.runner.facts().step) {
+            Some(count) => UiText::plain("exercise.undone").with("count", count),
+            None => UiText::plain("exercise.undone-rewind"),
+        };
+        self.print_message(&undone);
         self.print_changes(&before);
         self.print_new_notes();
     }

@@ -232,3 +232,10 @@ fn an_exercise_takes_the_words_of_a_mission() {
         &["nothing to undo", "only if you fire it", "Took back 3 moves.", "Took back 1 move.", "n5  leader"],
     );
 }
+
+#[test]
+fn undo_takes_back_a_rewind_in_an_exercise() {
+    let input = "crash n3\nfire n5 election\nrewind\nundo\nphase\nphase\n";
+    let done = synod("en", &["learn", "kill-a-leader", "--plain", "--task", "successor"], input);
+    assert_in_order(&done.out, &["back at the start", "before you rewound", "n5  leader"]);
+}

@@ -37,7 +37,6 @@ mod exam;
 mod guidance;
 mod hints;
 mod items;
-#[cfg(feature = "screen")]
 mod kept_moves;
 mod key_moves;
 mod known_terms;
@@ -121,6 +120,8 @@ struct TaskProgress {
     shown_hints: usize,
     /// The moves of the exercise that were played as [`phases`], by their indexes.
     phases: Vec<Range<u64>>,
+    /// The moves that each start from the beginning has taken back, the latest last.
+    rewound: Vec<kept_moves::KeptMoves>,
     /// Whether the learner has asked to see the solution of the exercise.
     shows_solution: bool,
     /// The last step, if the task [replays](replay) the learner's moves.

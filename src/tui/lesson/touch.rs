@@ -68,7 +68,9 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.controls.insert(0, vec![accept]);
     }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
-    let back_key = if command_of(state, "←") == Some(UiCommand::StepBack) { "u" } else { "←" };
+    let undoes_move = command_of(state, "←") == Some(UiCommand::StepBack);
+    let undoes_rewind = screen.is_exercise() && screen.runner.has_rewind_to_undo();
+    let back_key = if undoes_move || undoes_rewind { "u" } else { "←" };
     let back = Item::button("back", catalog.get("keys.back"), command_of(state, back_key));
     panel.controls.push(vec![back, middle_button(state, screen), next]);
 

@@ -107,8 +107,9 @@ impl Runner {
             return None;
         }
 
-        let index = self.progress().shown_hints.min(self.every_hint().len()).checked_sub(1)?;
-        let hint = self.fitting_exercise_hints().into_iter().nth(index)?;
+        // A hint that no longer fits gives way to the last one that does.
+        let shown = self.fitting_exercise_hints().into_iter().take(self.progress().shown_hints);
+        let (index, hint) = shown.enumerate().last()?;
         Some(match self.preface_key(index) {
             Some(key) => self.with_preface(key, hint),
             None => hint,

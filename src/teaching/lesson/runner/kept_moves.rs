@@ -1,4 +1,5 @@
-//! Takes the learner's moves out of an exercise, and plays them again when its lesson is reopened.
+//! Takes the learner's moves out of an exercise, and plays them again when its lesson is reopened or a rewind is
+//! undone.
 
 use super::Runner;
 use crate::model::Event;
@@ -24,6 +25,19 @@ impl Runner {
             history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
         let first_move = events.len().saturating_sub(turn.attempt.events() as usize);
         Some(KeptMoves { events: events.split_off(first_move), phases: self.progress().phases.clone() })
+    }
+
+    /// Whether the learner has rewound the exercise, and has undone every move since.
+    #[cfg(feature = "screen")]
+    pub(crate) fn has_rewind_to_undo(&self) -> bool {
+        self.move_count() == 0 && !self.progress().rewound.is_empty()
+    }
+
+    /// Returns to where the exercise was last rewound. Returns false if it was not.
+    pub(super) fn undo_rewind(&mut self) -> bool {
+        let Some(moves) = self.progress_mut().rewound.pop() else { return false };
+        self.resume_exercise(self.task_index, &moves);
+        true
     }
 
     /// Makes these moves in the exercise with this index. If its file has changed so that they fail, it starts over.

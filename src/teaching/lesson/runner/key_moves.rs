@@ -63,6 +63,16 @@ impl Runner {
         }
     }
 
+    /// Whether a move would at once bring about what the exercise must avoid.
+    #[cfg(feature = "screen")]
+    pub(crate) fn is_to_avoid(&self, event: &Event) -> bool {
+        let Some((turn, avoid)) = self.learner_run().zip(self.lesson.avoid(self.task_index)) else {
+            return false;
+        };
+        let mut cluster = turn.run.cluster().fork();
+        cluster.apply(event, cluster.time()).is_ok() && avoid.is_true(&cluster.facts().into())
+    }
+
     /// Whether the learner can select what a move acts on, and then make it with one key.
     pub(super) fn has_key_for(&self, event: &Event) -> bool {
         let shown = self.lesson.show(self.task_index).nodes;

@@ -116,8 +116,10 @@ impl Runner {
 
     /// Gives the learner a new run from the start of the exercise. The hints that were seen and the best score stay.
     pub(crate) fn start_over(&mut self) {
-        let TaskProgress { guidance, shown_hints, .. } = take(self.progress_mut());
-        *self.progress_mut() = TaskProgress { guidance, shown_hints, ..TaskProgress::default() };
+        let moves = self.kept_moves().filter(|_| self.move_count() > 0);
+        let TaskProgress { guidance, shown_hints, mut rewound, .. } = take(self.progress_mut());
+        rewound.extend(moves);
+        *self.progress_mut() = TaskProgress { guidance, shown_hints, rewound, ..TaskProgress::default() };
         self.enter(self.task_index);
 
         let wait = false;

@@ -41,10 +41,15 @@ impl Runner {
         Ok(())
     }
 
-    /// Undoes the last key or, in a lost exercise, the key that lost it and all later ones. Returns false at the start.
+    /// Undoes the last key or, in a lost exercise, the key that lost it and all later ones. That key may be a rewind.
+    /// Returns false if there is none.
     pub(crate) fn undo_key(&mut self) -> bool {
+        if self.move_count() == 0 {
+            return self.undo_rewind();
+        }
+
         let moves = self.with_whole_phase(self.lost_moves().unwrap_or(1));
-        moves > 0 && self.change(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok()
+        self.change(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok()
     }
 
     /// The number of moves that the learner's last key has made.

@@ -3,9 +3,12 @@
 use crate::common::tier::sample;
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
+use crate::screen::harness::{App, until_quiet};
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library;
+use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::sheet::TextRole;
 use synod::tui::app::State;
 use synod::tui::lab::keys::lesson_actions;
 use synod::tui::lesson::update::refresh;
@@ -108,4 +111,50 @@ fn every_exercise_and_mission_marks_the_learners_turn() {
             assert_marks_turn(&card.id, index);
         }
     }
+}
+
+#[test]
+fn the_footer_never_offers_to_restart_a_node_that_must_stay_down() {
+    let id = "raft-election-restriction";
+    let task = synod::teaching::lesson::lesson(id).unwrap().task("anyway").unwrap();
+    let footer = |keys| {
+        let mut app = App(lesson_after(id, task, keys, Language::En));
+        until_quiet(&mut app);
+        screen(&mut app, NORMAL).pop().unwrap()
+    };
+
+    for keys in ["2 k", "2 k 3"] {
+        assert!(footer(keys).contains("r restart n2"), "{keys}: {}", footer(keys));
+    }
+    for keys in ["", "1", "2 k 1", "2 k r"] {
+        assert!(!footer(keys).contains("restart n1"), "{keys}: {}", footer(keys));
+    }
+}
+
+#[test]
+fn the_text_of_an_exercise_of_the_course_describes_its_start_in_words_that_stay_true() {
+    let of_the_present =
+        ["so far", "has yet to", "needs one more", "is in flight", "already in flight", " lacks "];
+    for card in synod::teaching::lesson::course::route() {
+        let lesson = card.lesson();
+        for index in (0..lesson.tasks.len()).filter(|index| !lesson.is_mission(*index)) {
+            let task = &lesson.tasks[index];
+            let texts = task.text.all().filter(|_| task.kind == TaskKind::Act);
+            for text in texts.map(|(_, text)| text.source.get_ref()) {
+                assert!(!of_the_present.iter().any(|words| text.contains(words)), "{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_first_hint_returns_when_a_move_ends_a_later_one() {
+    let lesson = synod::teaching::lesson::lesson("kill-a-leader").unwrap();
+    let hint_after = |keys| {
+        let state = lesson_after("kill-a-leader", lesson.task("successor").unwrap(), keys, Language::En);
+        let items = state.screens.lesson().unwrap().runner.items();
+        items.into_iter().find(|item| item.role == TextRole::Hint).map(|item| plain(&item.blocks))
+    };
+    assert!(hint_after("H").is_some() && hint_after("H H") != hint_after("H"));
+    assert_eq!(hint_after("H H 3 k"), hint_after("H"));
 }
