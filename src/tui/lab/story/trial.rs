@@ -2,53 +2,94 @@
 
 use super::featured::FeaturedBug;
 use crate::catalog::Setup;
-use crate::model::{Event, UiText};
+use crate::model::{Event, Facts, InjectedBug, UiText};
 use crate::session::{CommandError, situations};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::home::SEED;
-use crate::tui::lab::Lab;
+use crate::tui::lab::{Lab, Notice};
 
 /// A run that begins like the story of a featured bug, but has none of its moves.
 #[derive(Debug)]
 pub(crate) struct Trial {
     setup: Setup,
-    /// The guarantee that the story violates.
-    guarantee: Option<&'static str>,
+    goal: Goal,
     /// The events of the story.
     pub events: Vec<Event>,
+}
+
+/// The harm that a story shows.
+#[derive(Clone, Copy, Debug)]
+enum Goal {
+    /// This guarantee is violated.
+    Violation(&'static str),
+    /// All nodes reach this term, and no earlier one has had a leader. A bug in a timer violates no guarantee.
+    NoLeaderBefore(u64),
+}
+
+impl Goal {
+    fn is_reached(self, facts: &Facts) -> bool {
+        match self {
+            Goal::Violation(guarantee) => {
+                facts.safety.violations.iter().any(|violation| violation.guarantee == guarantee)
+            }
+            Goal::NoLeaderBefore(term) => {
+                let mut leaderships = facts.clients.availability.leaderships();
+                lowest_term(facts) >= term && leaderships.all(|lead| lead.term >= term)
+            }
+        }
+    }
+
+    fn text(self) -> UiText {
+        match self {
+            Goal::Violation(guarantee) => {
+                UiText::plain("failure.goal").with("kind", format!("guarantee.{guarantee}.plain"))
+            }
+            Goal::NoLeaderBefore(term) => UiText::plain("failure.goal-no-leader").with("term", term),
+        }
+    }
+}
+
+fn lowest_term(facts: &Facts) -> u64 {
+    facts.nodes.iter().map(|node| node.epoch).min().unwrap_or(0)
 }
 
 impl Lab {
     /// The trial that the current run is, until the user fixes its bug or adds another.
     pub(crate) fn trial(&self) -> Option<&Trial> {
         let trial = self.stories.trials.iter().find(|trial| trial.setup == *self.session.setup())?;
-        (trial.setup.injected_bugs == self.facts.injected_bugs).then_some(trial)
+        // The story of a timer bug is the same run, beside a correct one.
+        let is_story = self.compared_run.is_some() && self.timer_bug_situation().is_some();
+        (trial.setup.injected_bugs == self.facts.injected_bugs && !is_story).then_some(trial)
     }
 
     /// What to cause in a trial, until it has happened.
     pub(crate) fn trial_goal(&self) -> Option<UiText> {
-        let guarantee = self.trial()?.guarantee?;
-        let is_reached =
-            self.facts.safety.violations.iter().any(|violation| violation.guarantee == guarantee);
-        (!is_reached)
-            .then(|| UiText::plain("failure.goal").with("kind", format!("guarantee.{guarantee}.plain")))
+        let goal = self.trial()?.goal;
+        (!goal.is_reached(&self.facts)).then(|| goal.text())
     }
 
     /// Whether a bug is tried on the cluster of its story, because the user has no run of their own to inject it into.
-    pub(super) fn tries_bugs_afresh(&self) -> bool {
-        let began_with_bug = !self.session.setup().injected_bugs.is_empty();
-        self.is_for_watching() && (began_with_bug || !self.has_users_step())
+    /// A trial that they have played is their own for its bug.
+    pub(super) fn tries_afresh(&self, bug: &InjectedBug) -> bool {
+        let setup = self.session.setup();
+        let is_bug_of_trial = self.has_played_trial() && setup.injected_bugs.contains(&bug);
+        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.has_users_step());
+        self.is_for_watching() && !is_own_run
+    }
+
+    fn has_played_trial(&self) -> bool {
+        let is_trial = self.stories.trials.iter().any(|trial| trial.setup == *self.session.setup());
+        is_trial && self.has_users_step()
     }
 
     pub(super) fn open_trial(&mut self, featured: FeaturedBug) {
-        if let Some(situation) = situations::of_timer_bug(featured.bug) {
-            return self.open_situation(situation);
-        }
-
+        let leaves_played_trial = self.has_played_trial();
         let begun = self.begin_trial(featured);
         self.refresh();
         if let Err(stop) = begun {
             self.refuse(stop);
+        } else if leaves_played_trial {
+            self.notice = Some(Notice::Hint("failure.new-trial".into()));
         }
     }
 
@@ -57,14 +98,23 @@ impl Lab {
         let history = story.history();
         let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
 
-        // Its own seed tells the trial from the story, which may replace it while it has no steps.
-        let mut setup = story.setup().clone();
-        setup.config.seed = SEED;
-        self.begin_run(setup)?;
+        let goal = match subject.guarantee {
+            Some(guarantee) => Goal::Violation(guarantee),
+            None => Goal::NoLeaderBefore(lowest_term(&story.facts())),
+        };
+
+        if let Some(situation) = situations::of_timer_bug(featured.bug) {
+            self.open_situation(situation);
+        } else {
+            // Its own seed tells the trial from the story, which may replace it while it has no steps.
+            let mut setup = story.setup().clone();
+            setup.config.seed = SEED;
+            self.begin_run(setup)?;
+        }
 
         let setup = self.session.setup().clone();
         self.stories.trials.retain(|earlier| earlier.setup != setup);
-        self.stories.trials.push(Trial { setup, guarantee: subject.guarantee, events: events.collect() });
+        self.stories.trials.push(Trial { setup, goal, events: events.collect() });
         Ok(())
     }
 

@@ -219,7 +219,7 @@ impl Lab {
         // A story from a file may have been about another protocol than this run.
         let Some(bug) = self.facts.profile.bug(bug.name) else { return };
         let featured = featured::find(self.facts.profile, bug);
-        if let Some(featured) = featured.filter(|_| is_wanted && self.tries_bugs_afresh()) {
+        if let Some(featured) = featured.filter(|_| is_wanted && self.tries_afresh(bug)) {
             self.compare(None);
             self.look_around(|lab| lab.open_trial(featured));
         } else if self.facts.injected_bugs.contains(&bug) != is_wanted {

@@ -323,6 +323,36 @@ fn the_goal_of_a_trial_goes_when_it_is_reached() {
 }
 
 #[test]
+fn the_trial_of_the_timer_bug_has_a_goal_until_it_is_reached_or_watched() {
+    for (language, goal) in [(Language::En, "no leader before term 3"), (Language::Zh, "任期 3 之前")] {
+        let has_goal = |keys| screen(&mut from_home(language, keys), NARROW).contains(goal);
+        assert!(has_goal("↓*8 t") && has_goal("↓*8 t →") && has_goal("↓*8 t 1 t →*2"));
+        assert!(!has_goal("↓*8 t →*5") && !has_goal("↓*8 t g"));
+    }
+}
+
+#[test]
+fn the_smallest_screen_shows_the_goal_of_a_trial_until_the_first_move() {
+    for (language, goal) in [(Language::En, "Try to cause"), (Language::Zh, "试着让")] {
+        let has_goal = |keys| screen(&mut from_home(language, keys), (40, 12)).contains(goal);
+        assert!(has_goal("t") && has_goal("↓*8 t") && !has_goal("t →"));
+    }
+}
+
+#[test]
+fn a_played_trial_takes_its_own_bug_back_and_says_when_another_bug_leaves_it() {
+    let app = from_home(Language::En, "t →*3 b 1 → b 1");
+    assert!(lab(&app).facts.step > 3 && lab(&app).facts.injected_bugs.len() == 1);
+
+    let mut app = from_home(Language::En, "t →*3");
+    let step = lab(&app).facts.step;
+    press(&mut app, "b 2");
+    assert!(screen(&mut app, NARROW).contains("This bug starts in a new run."));
+    press(&mut app, "u");
+    assert_eq!(lab(&app).facts.step, step);
+}
+
+#[test]
 fn after_a_story_a_bug_is_tried_in_the_own_run() {
     let mut app = from_home(Language::En, "esc c enter b");
     play_to_the_end(&mut app);
