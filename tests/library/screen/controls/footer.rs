@@ -76,6 +76,11 @@ fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
                             && size == NARROW
                             && column_of("r", &footer).is_some()
                             && ["c", "x", "?"].contains(&key);
+                        // At 40 columns, `space` gives way to `r`.
+                        if key == "u" && !footer.concat().contains("space") {
+                            assert!(size.0 == 40 && column_of("r", &footer).is_some(), "{}", footer.concat());
+                            continue;
+                        }
                         let Some(column) = column_of(key, &footer) else { continue };
                         let first = *columns
                             .entry((language.code(), size, key, is_squeezed, is_pushed))

@@ -13,6 +13,7 @@ mod notices;
 mod one_meaning;
 mod opening;
 mod questions;
+mod smallest_screen;
 mod stalls;
 mod terminology;
 pub mod tour;
