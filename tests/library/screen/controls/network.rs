@@ -256,7 +256,14 @@ fn a_reopened_run_explains_the_loss_at_which_it_was_left() {
         let (saved, _) = synod::session::Session::from_script(&open.session.script()).unwrap();
         let mut reopened = synod::tui::lab::Lab::new(saved, Default::default());
         reopened.explain_last_phase();
-        assert_eq!(reopened.explanation_texts(), open.explanation_texts());
+
+        // A file does not say which heartbeats its user saw in flight.
+        let words = |lab: &synod::tui::lab::Lab| {
+            let mut texts = lab.explanation_texts();
+            texts.retain(|text| !text.key.starts_with("undrawn."));
+            texts
+        };
+        assert_eq!(words(&reopened), words(open));
     }
 }
 

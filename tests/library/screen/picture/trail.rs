@@ -225,5 +225,13 @@ fn heartbeats_that_were_in_flight_are_drawn_until_the_next_key() {
     press(&mut app, "→");
     assert!(!screen_prose(&mut app, NARROW).contains("heartbeat"));
 
-    assert_shows(&mut home_lab("raft", "→*3 c enter → →"), "heartbeat ok");
+    assert_shows(&mut home_lab("raft", "→*3 c enter → →"), "Replies to heartbeats from n2, n3, n4 and n5");
+}
+
+#[test]
+fn an_idle_reply_does_not_push_the_cause_of_a_commit_out_of_view() {
+    let mut app = home_lab("raft", "→*4 c enter 2 k 3 k 4 k →*2 r →*2");
+    let shown = screen(&mut app, NARROW);
+    assert!(shown.contains("Append x=1") && shown.contains("x=1 ✓ confirmed"), "{shown}");
+    assert_shows(&mut app, "A reply to a heartbeat from n5 also arrives.");
 }
