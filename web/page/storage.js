@@ -206,10 +206,10 @@ function listenToStorage() {
   byId("close-banner").onclick = () => byId("banner").querySelectorAll("section").forEach(({ id }) => showWarning(id, false));
 
   addEventListener("storage", ({ key }) => {
-    // Any change may have made room.
+    // Any change may have made room, except for a probe. Two tabs would answer each other's probes without end.
     if (key === null) act("storage", () => synchronize(namesByAge));
     else if (key.startsWith(STORAGE_PREFIX)) act("storage", () => synchronize(() => [key]));
-    else if (unsaved.size) act("storage", synchronize);
+    else if (key !== PROBE && unsaved.size) act("storage", synchronize);
   });
   // A page that the browser has kept for Back has missed those events.
   addEventListener("pageshow", ({ persisted }) => persisted && act("storage", () => synchronize(namesByAge)));
