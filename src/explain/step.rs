@@ -173,12 +173,17 @@ impl StepDescription {
 
     /// What the step did, in one sentence.
     pub fn summary(&self, catalog: &MessageCatalog) -> String {
+        self.summary_sentence().render(catalog)
+    }
+
+    /// The [summary](Self::summary) before it is translated.
+    pub fn summary_sentence(&self) -> Sentence {
         let main = self.main();
         let mut outcome = main.outcome(Form::Brief);
         if self.has_reply_to(main) && outcome.can_take_addition() {
             outcome.mention_reply();
         }
-        outcome.render(catalog)
+        outcome
     }
 
     /// Whether the step answers a client with the result of this statement.

@@ -5,6 +5,7 @@
 //! when it is made.
 
 use super::{Log, NodeId, NodeSet, PerNode};
+use std::sync::Arc;
 
 /// How far each leader has replicated the entries of its own term.
 #[derive(Clone, Debug, Default)]
@@ -14,6 +15,8 @@ pub(crate) struct Replication {
     pub committed: Log,
     /// Whether the run began with entries, which may have been committed before it.
     pub has_unknown_past: bool,
+    /// In that case, the logs that may have been committed by then.
+    pub possibly_committed: Arc<Vec<Log>>,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -22,6 +22,7 @@ pub const WRITTEN: &[&str] = &[
     "lanes",
     "trail",
     "undrawn",
+    "blocked",
     "notice",
     "menu",
     "mission",

@@ -88,6 +88,13 @@ impl Lab {
         task.lesson.allows(task.index, command).err()
     }
 
+    /// Rewords a text for a task whose page hides a field that the text names.
+    pub(crate) fn put_in_known_terms(&self, text: &mut UiText) {
+        if let Some(task) = self.mode.task() {
+            task.lesson.leave_out_hidden_fields(task.index, text);
+        }
+    }
+
     /// Whether the lab is open for an exercise or a mission that has nothing left to do.
     pub(crate) fn is_task_solved(&self) -> bool {
         self.mode.task().is_some_and(|task| task.is_solved) && !self.has_open_goal()

@@ -30,7 +30,7 @@ pub(crate) struct Narration {
     pub other_descriptions: Vec<StepDescription>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Told {
     explanation: Explanation,
     /// The description of the step that has the explanation's outcome.
@@ -94,6 +94,18 @@ impl Lab {
     /// The words about the last key.
     pub(crate) fn shown_explanation(&self) -> Option<&Explanation> {
         self.cache.narration.told.as_ref().map(|told| &told.explanation)
+    }
+
+    /// Keeps those words to what the page of a task has introduced.
+    pub(super) fn reword_for_task(&mut self) {
+        let Some(mut told) = self.cache.narration.told.take() else { return };
+        if self.mode.task().is_some() {
+            let explanation = &mut Arc::make_mut(&mut told).explanation;
+            for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
+                self.put_in_known_terms(&mut sentence.text);
+            }
+        }
+        self.cache.narration.told = Some(told);
     }
 
     /// The sentences of that explanation, and those about messages that the trail lacks, before they are translated.

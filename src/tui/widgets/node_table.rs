@@ -67,6 +67,8 @@ pub struct TableView<'a> {
     pub underlines: bool,
     /// Whether a lost request is named in the row of headings if there is no other room.
     pub names_losses: bool,
+    /// The catalog key of the words for the mark at a follower's next index.
+    pub next_mark_key: &'a str,
 }
 
 /// Where the parts of a table were drawn, for clicks.
@@ -121,6 +123,7 @@ impl<'a> TableView<'a> {
             shrinks: false,
             underlines: true,
             names_losses: true,
+            next_mark_key: "table.mark-next",
         }
     }
 

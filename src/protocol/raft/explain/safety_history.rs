@@ -130,9 +130,36 @@ pub(crate) fn record_change(history: &mut SafetyHistory, change: &NodeChange<'_>
         }
     }
 
+    if is_initial_state && history.replication.has_unknown_past {
+        let others = (change.others)();
+        let servers: Vec<&Raft> = others.iter().map(|other| other.state_as()).chain([after]).collect();
+        Arc::make_mut(&mut history.replication).possibly_committed = Arc::new(possibly_committed(&servers));
+    }
+
     if after.applied != before.applied {
         history.record_mut::<RaftRecord>().record_applied(before, after);
     }
+}
+
+/// The logs that may be committed, if nothing is known but the state of these servers: what each has marked committed,
+/// and what all have that can be elected (Leader Completeness).
+fn possibly_committed(servers: &[&Raft]) -> Vec<Log> {
+    let electable = servers.iter().filter(|server| is_electable_among(server, servers.iter().copied()));
+    let shared = electable
+        .map(|server| server.disk.log.clone())
+        .reduce(|shared, log| shared.up_to(shared.common_prefix_len(&log)));
+
+    let marked =
+        servers.iter().map(|server| server.disk.log.up_to(server.commit_index.min(server.last_index())));
+    marked.chain(shared).collect()
+}
+
+/// Whether a majority of these servers would vote for one of them in a new term (§5.4.1).
+pub(super) fn is_electable_among<'a>(candidate: &Raft, servers: impl Iterator<Item = &'a Raft>) -> bool {
+    // The term of the request plays no part in comparing logs.
+    let request = candidate.vote_request(0);
+    let voters = servers.filter(|voter| !voter.has_newer_log_than(&request));
+    candidate.extensions.members.is_quorum(voters.map(|voter| voter.id).collect())
 }
 
 /// Removes the vote of a server in a term that it has left for good.

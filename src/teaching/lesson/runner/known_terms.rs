@@ -7,6 +7,19 @@
 use super::Runner;
 use crate::diagram::board::focus::Part;
 use crate::explain::step::{Explanation, Sentence};
+use crate::i18n::Language;
+use crate::model::UiText;
+use crate::teaching::lesson::Lesson;
+
+impl Lesson {
+    /// Switches a text to the variant that does without the fields which the task with this index does not show.
+    pub(crate) fn leave_out_hidden_fields(&self, task: usize, text: &mut UiText) {
+        let shown = &self.show(task).fields;
+        for hidden in self.setup.profile().fields.iter().filter(|field| !shown.contains(field)) {
+            leave_out(hidden.why_name, text);
+        }
+    }
+}
 
 impl Runner {
     /// Rewords an explanation for the current page. `None` if it cannot be said in the page's terms.
@@ -16,16 +29,12 @@ impl Runner {
             explanation.sentences.iter_mut().chain(&mut explanation.gist).for_each(Sentence::omit_bug);
         }
 
-        let show = self.lesson.show(self.task_index);
-        if show.hides_ballots() {
+        if self.lesson.show(self.task_index).hides_ballots() {
             return self.without_ballots(&explanation);
         }
 
-        let fields = self.lesson.setup.profile().fields.iter();
-        for hidden in fields.filter(|field| !show.fields.contains(field)) {
-            for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
-                self.leave_out(hidden.why_name, sentence);
-            }
+        for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
+            self.lesson.leave_out_hidden_fields(self.task_index, &mut sentence.text);
         }
         Some(explanation)
     }
@@ -33,7 +42,7 @@ impl Runner {
     /// Only the outcome, because the causes in Paxos are about ballots.
     fn without_ballots(&self, explanation: &Explanation) -> Option<Explanation> {
         let mut outcome = explanation.sentences.get(explanation.outcome)?.clone();
-        self.leave_out("ballot", &mut outcome);
+        leave_out("ballot", &mut outcome.text);
 
         // A ballot such as `1.n4` may also be part of a message's label.
         let text = outcome.clause(self.language.catalog());
@@ -43,12 +52,12 @@ impl Runner {
         }
         Some(Explanation { sentences: vec![outcome], ..Explanation::default() })
     }
+}
 
-    /// Switches to the variant of a sentence that does without this name, if there is one.
-    fn leave_out(&self, name: &str, sentence: &mut Sentence) {
-        let variant = format!("{}-without-{name}", sentence.text.key);
-        if self.language.catalog().has(&variant) {
-            sentence.text.key = variant.into();
-        }
+/// Switches to the variant of a text that does without this name, if there is one. All catalogs have the same keys.
+fn leave_out(name: &str, text: &mut UiText) {
+    let variant = format!("{}-without-{name}", text.key);
+    if Language::En.catalog().has(&variant) {
+        text.key = variant.into();
     }
 }

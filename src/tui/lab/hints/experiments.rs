@@ -40,6 +40,10 @@ impl Lab {
         let is_missing_proposer =
             |node| config.has_separate_roles() && running.is_empty() && config.proposers().contains(node);
 
+        // Paxos retries one request in many rounds.
+        let blocked =
+            if self.facts.profile.liveness.is_single_decree { "blocked.round" } else { "blocked.request" };
+
         Some(match self.facts.first_recovery_step_preferring(self.restart_target())? {
             RecoveryStep::Restart(node) if is_missing_proposer(node) => {
                 self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
@@ -48,10 +52,10 @@ impl Lab {
                 node_hint("hint.resume-proposer", node)
             }
             RecoveryStep::Restart(node) => {
-                self.restart_hint(node, "hint.no-majority", "hint.select-no-majority")
+                self.restart_hint(node, "hint.no-majority", "hint.select-no-majority").with("kind", blocked)
             }
-            RecoveryStep::Resume(node) => node_hint("hint.resume", node),
-            RecoveryStep::Heal => "hint.heal".into(),
+            RecoveryStep::Resume(node) => node_hint("hint.resume", node).with("kind", blocked),
+            RecoveryStep::Heal => UiText::plain("hint.heal").with("kind", blocked),
         })
     }
 

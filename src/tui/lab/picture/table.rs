@@ -3,7 +3,7 @@
 //! It repeats nothing that the cards show. With the focus, it has all columns, and its entries in full.
 
 use crate::diagram::map::row_card_areas;
-use crate::model::NodeId;
+use crate::model::{NodeId, UiText};
 use crate::tui::lab::context::{Context, record_click, record_pane};
 use crate::tui::lab::layout::TableRows;
 use crate::tui::lab::panes::inspector;
@@ -109,7 +109,12 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Con
     let marks_selection = !lab.selection.is_hidden && (!cards.has_bodies || !has_all_rows);
     let columns = state_columns(cards, painter.buffer.area, cx);
 
+    let whole = TableView::new(table);
+    let mut next_mark = UiText::plain(whole.next_mark_key.to_string());
+    lab.put_in_known_terms(&mut next_mark);
+
     let view = TableView {
+        next_mark_key: &next_mark.key,
         columns: (!has_focus).then_some(&columns[..]),
         nodes: (lab.is_inspecting() && !has_all_rows).then(|| inspector::view::nodes(cx)),
         selected: marks_selection.then_some(lab.selection.node),
@@ -118,7 +123,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Con
         shrinks: !has_focus,
         explains_itself: true,
         underlines: !cx.theme.has_backgrounds(),
-        ..TableView::new(table)
+        ..whole
     };
 
     if let Some(places) = band_places(area, painter.buffer.area, cards, cx) {

@@ -91,26 +91,30 @@ pub fn fate_of_promise(
     steps: &[Step],
     now: &Facts,
 ) -> Option<&'static str> {
-    let is_promise = |message: &dyn AnyEnvelope| {
-        message.kind().script_name == "promise"
-            && message.from() == acceptor
-            && message.field("ballot") == Some(ballot.into())
+    let is_for_ballot = |message: &dyn AnyEnvelope| {
+        message.kind().script_name == "promise" && message.field("ballot") == Some(ballot.into())
     };
+    let is_promise = |message: &dyn AnyEnvelope| is_for_ballot(message) && message.from() == acceptor;
     steps.iter().flat_map(|step| &step.sent).find(|sent| is_promise(&***sent))?;
 
-    let counts = |node: &NodeFacts| matches!(node.field("promises"), Some(Datum::Nodes(set)) if set.contains(acceptor));
-    let arrivals: Vec<_> = steps
-        .iter()
-        .filter(|step| {
-            matches!(step.event, Event::Deliver(_)) && step.message.as_deref().is_some_and(is_promise)
-        })
-        .filter_map(|step| step.before_and_after.as_ref())
-        .collect();
+    let counts = |node: &NodeFacts, from| matches!(node.field("promises"), Some(Datum::Nodes(set)) if set.contains(from));
+    let (mut counted, mut uncounted) = (synod::model::NodeSet::default(), None);
+    for step in steps.iter().filter(|step| matches!(step.event, Event::Deliver(_))) {
+        let Some(promise) = step.message.as_deref().filter(|message| is_for_ballot(*message)) else {
+            continue;
+        };
+        let Some((before, after)) = &step.before_and_after else { continue };
+        if !counts(before, promise.from()) && counts(after, promise.from()) {
+            counted.insert(promise.from());
+        } else if promise.from() == acceptor {
+            uncounted = Some(if counted.len() >= now.config.quorum() { "-late" } else { "-unused" });
+        }
+    }
 
-    Some(if arrivals.iter().any(|(before, after)| !counts(before) && counts(after)) {
+    Some(if counted.contains(acceptor) {
         ""
-    } else if !arrivals.is_empty() {
-        "-late"
+    } else if let Some(fate) = uncounted {
+        fate
     } else if now.messages.iter().any(|flight| is_promise(&*flight.message)) {
         "-in-flight"
     } else {
@@ -129,7 +133,8 @@ fn misjudged_promise(app: &State, screen: &str) -> Option<String> {
             key => key.strip_prefix("table.promise").or(key.strip_prefix("table.report"))?,
         };
         let fate = fate_of_promise(ballot, acceptor, &steps, &now)?;
-        (mark != fate)
+        // The table may have forgotten the majority, and a late promise is unused too.
+        (mark != fate && (mark, fate) != ("-unused", "-late"))
             .then(|| format!("{acceptor}'s promise{fate} for {ballot} is shown as {}", tile.text.key))
     })
 }
@@ -284,12 +289,12 @@ fn assert_true(place: &str, keys: &str, text: &str) {
 #[test]
 fn a_report_that_arrives_after_the_proposal_is_marked_in_a_mission() {
     let keys = "space space k d d 5 c enter → →";
-    assert_true("paxos-adopt/half-accepted", keys, "promised unused report promised 1.n5 proposes Kiki");
+    assert_true("paxos-adopt/half-accepted", keys, "promised late report promised 1.n5 proposes Kiki");
 }
 
 #[test]
 fn a_report_that_arrives_after_the_proposal_is_marked_in_an_exercise() {
-    assert_true("challenge-unbreakable/goal", "3 t → →", "reported Momo promised unused report: Kiki");
+    assert_true("challenge-unbreakable/goal", "3 t → →", "reported Momo promised late report: Kiki");
 }
 
 #[test]

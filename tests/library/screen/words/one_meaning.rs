@@ -83,14 +83,63 @@ fn a_mark_that_a_bug_has_made_false_gets_a_remark() {
 }
 
 #[test]
+fn a_false_mark_on_a_given_entry_gets_a_remark() {
+    let lines = [
+        "given n1 1,2 term=3; n2 1 term=3; n3 1 term=3; n4 1 term=3; n5 1,3",
+        "timeout n1",
+        "deliver n1>n2,n3 vote",
+        "deliver n2>n1",
+        "deliver n3>n1",
+        "cut n1,n2 | n3,n4,n5",
+        "run 100ms",
+    ];
+    let session = || session_after("raft", &[("nodes", "5"), ("break", "commit-at-once")], &lines);
+    for (language, remark) in [(Language::En, ", but not committed"), (Language::Zh, "但其实尚未提交")]
+    {
+        assert_shows(&mut app(session(), language), remark);
+    }
+}
+
+#[test]
+fn a_mark_on_an_entry_that_may_have_been_committed_before_the_run_gets_no_remark() {
+    // The bug lets n3 win, after which its log is the most up-to-date one.
+    let lines = [
+        "given n1 1 term=2 commit=1; n2 1 term=2; n3 term=2",
+        "cut n1 | n2,n3",
+        "timeout n3",
+        "deliver n3>n2",
+        "deliver n2>n3",
+        "write n3 x=9",
+    ];
+    for played in 1..=lines.len() {
+        let session = session_after("raft", &[("break", "no-up-to-date")], &lines[..played]);
+        let seen = screen_prose(&mut app(session, Language::En), (120, 36));
+        assert!(seen.contains('✓') && !seen.contains("marked committed"), "{seen}");
+    }
+}
+
+/// The rules in general may say that a leader commits, but a screen could show these beside a committed entry.
+#[test]
+fn no_bug_or_verdict_denies_that_a_raft_node_has_committed() {
+    let denials = ["has not committed", "node never commits", "Never commit", "stays uncommitted"];
+    let mut texts = Language::En.catalog().all();
+    assert_eq!(texts.find(|(_, text)| denials.iter().any(|denial| text.contains(denial))), None);
+}
+
+#[test]
 fn a_value_that_a_majority_reports_from_one_ballot_is_called_chosen() {
     let mut app = page("paxos-adopt", "two-names", "space →*3 c enter →*3 space space", Language::En);
     assert_says(&mut app, "Momo is already chosen", "may already");
 }
 
 #[test]
-fn a_promise_that_was_not_counted_is_called_unused() {
-    assert_says(&mut home_lab("paxos", "→*3"), "promise unused", "late");
+fn a_promise_that_was_not_counted_names_the_majority_only_if_its_ballot_had_one() {
+    assert_says(&mut home_lab("paxos", "→*3"), "after majority promised promised", "unused");
+
+    let mut duel = missions::open("duel", Language::En);
+    press(&mut duel, "3 c enter →*2 1 t →");
+    assert_shows(&mut duel, "promise unused promise unused promise unused 1.n1");
+    assert_shows(&mut duel, "promised after majority promised 1.n3");
 }
 
 #[test]
@@ -114,7 +163,9 @@ fn a_reply_that_confirms_no_entry_gets_no_remark_on_logs() {
 }
 
 #[test]
-fn without_a_majority_raft_does_not_speak_of_rounds() {
+fn without_a_majority_only_paxos_speaks_of_rounds() {
+    assert_says(&mut home_lab("paxos", "1 k 2 k →*4"), "No new round can reach a majority.", "new request");
+
     let mut app = home_lab("raft", "→*4 c enter 3 k 4 k 5 k →*3");
     assert_says(&mut app, "No new request can reach a majority.", "round");
 }
@@ -149,6 +200,24 @@ fn a_page_explains_a_move_without_the_terms_of_log_repair_before_it_teaches_them
                 assert!(!REPAIR_TERMS.iter().any(|term| seen.contains(term)), "{seen}");
             }
         }
+    }
+}
+
+#[test]
+fn a_mission_repairs_a_log_without_those_terms_too() {
+    for language in Language::all() {
+        let mut mission = missions::open("stop-writes", language);
+        press(&mut mission, "→*3 5 k c enter →*3 1 k 5 r 2 t");
+
+        let mut seen = String::new();
+        for keys in ["→*3", "↓", "↓", "↓", "↓", "→", "→", "→"] {
+            press(&mut mission, keys);
+            seen += &screen_prose(&mut mission, NARROW);
+        }
+        let has_repair = ["mark-failed", "mark-next-without-next"]
+            .iter()
+            .all(|key| seen.contains(language.catalog().get(&format!("table.{key}"))));
+        assert!(has_repair && !REPAIR_TERMS.iter().any(|term| seen.contains(term)), "{seen}");
     }
 }
 

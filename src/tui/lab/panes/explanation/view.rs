@@ -242,7 +242,9 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> O
 
 /// What a step that has not happened yet would do, in one sentence.
 pub fn result(step: &Step, after: &dyn Simulation, cx: Context<'_>) -> String {
-    StepDescription::of_preview(cx.lab.session.history(), step, after).summary(cx.catalog)
+    let mut summary = StepDescription::of_preview(cx.lab.session.history(), step, after).summary_sentence();
+    cx.lab.put_in_known_terms(&mut summary.text);
+    summary.render(cx.catalog)
 }
 
 /// The title of the pane with the full explanation.

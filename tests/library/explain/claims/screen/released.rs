@@ -33,7 +33,7 @@ fn false_hints_counts_and_verdicts_are_refuted() {
         ),
         (
             "raft nodes=5; timeout n1; settle; partition n1,n2 | n3,n4,n5; kill n2; kill n5",
-            about("hint.no-majority", 2),
+            about("hint.no-majority", 2).with("kind", "blocked.request"),
         ),
         (
             "raft nodes=5 option=members=3; timeout n3; settle; write n3 x=1; settle; promote n4; settle; \
