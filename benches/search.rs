@@ -27,6 +27,8 @@ use synod::session::Session;
 
 /// The number of states that the slow reference must visit.
 const ENOUGH: usize = 100_000;
+/// How often the two searches take turns. The round with the median ratio is reported.
+const ROUNDS: usize = 5;
 
 fn main() {
     println!("| what | measured | goal | yardstick of the same run |");
@@ -96,8 +98,8 @@ where
     checker.unique_state_count() as f64 / start.elapsed().as_secs_f64()
 }
 
-/// Stateright with synod's own cluster, and with a Paxos written for it, up to the same states.
-fn yardsticks() -> (f64, f64) {
+/// The speed of stateright with synod's own cluster.
+fn stateright_with_cluster() -> f64 {
     let cluster = Relation {
         setup: setup("paxos"),
         asked: NodeId::all(2).collect(),
@@ -106,8 +108,27 @@ fn yardsticks() -> (f64, f64) {
         crashes: 0,
         guarantee: None,
     };
-    let by_hand = oracle::paxos::Paxos { nodes: 3, proposers: 2, requests: 2, own_value: false };
-    (stateright(cluster, ENOUGH), stateright(by_hand, usize::MAX))
+    stateright(cluster, ENOUGH)
+}
+
+/// One search by stateright with a Paxos written for it, followed by one of the same states by synod.
+struct Round {
+    by_hand: f64,
+    progress: SearchProgress,
+    seconds: f64,
+}
+
+impl Round {
+    fn run(paxos: &Setup) -> Round {
+        let model = oracle::paxos::Paxos { nodes: 3, proposers: 2, requests: 2, own_value: false };
+        let by_hand = stateright(model, usize::MAX);
+        let (progress, seconds) = run(paxos, PLAINLY, &by_message(paxos), 1);
+        Round { by_hand, progress, seconds }
+    }
+
+    fn ratio(&self) -> f64 {
+        self.progress.states as f64 / self.seconds / self.by_hand
+    }
 }
 
 /// The speed-up of two threads without shared data.
@@ -129,8 +150,14 @@ fn independent() -> f64 {
 fn pace() {
     let paxos = setup("paxos");
     let bounds = by_message(&paxos);
-    let (cluster, by_hand) = yardsticks();
-    let (progress, one) = run(&paxos, PLAINLY, &bounds, 1);
+    let cluster = stateright_with_cluster();
+
+    let mut rounds: Vec<Round> = (0..ROUNDS).map(|_| Round::run(&paxos)).collect();
+    rounds.sort_by(|one, other| one.ratio().total_cmp(&other.ratio()));
+    let ratios: Vec<String> = rounds.iter().map(|round| format!("{:.2}", round.ratio())).collect();
+    row("times as fast as stateright, in each round", &ratios.join(", "), "6", "–");
+
+    let Round { by_hand, progress, seconds: one } = rounds.swap_remove(ROUNDS / 2);
     let pace = progress.states as f64 / one;
     row(
         "states a second on one thread, Paxos by message",
