@@ -300,7 +300,8 @@ fn format_nodes(nodes: NodeSet) -> String {
 
 /// Whether the outcome of a reply is positive: it is neither false, 0, missing nor an empty list.
 fn is_positive(outcome: &Datum) -> bool {
-    outcome.is_truthy() && outcome.items().is_none_or(|items| !items.is_empty())
+    // The length comes first, because listing the entries of a long message is slow.
+    outcome.is_truthy() && (outcome.length() > 0 || outcome.items().is_none())
 }
 
 /// Formats a value with its key. The account key and placeholders are omitted.
