@@ -3,6 +3,7 @@
 #![cfg(unix)]
 
 use crate::common::pty::{MOUSE, RIGHT, Terminal, folder};
+use crate::common::tier::Thin;
 use std::collections::BTreeSet;
 use vt100::{Cell, Color};
 
@@ -25,7 +26,9 @@ fn without_colors_reverse_video_and_bold_are_used() {
         (&[("NO_COLOR", "1")], &[], false),
         (&[("NO_COLOR", "")], &[], true),
         (&[], &["--no-color"], false),
-    ] {
+    ]
+    .thin(3)
+    {
         let arguments = [&["--lang", "en", "lab", "paxos"], arguments].concat();
         let mut terminal = Terminal::start(state.path(), &arguments, names);
         terminal.wait_for("step 0");
@@ -265,7 +268,9 @@ fn lab_in(state: &std::path::Path, names: &[(&str, &str)]) -> Terminal {
 #[test]
 fn a_terminal_gets_only_the_color_codes_that_it_knows() {
     let state = folder();
-    for (term, has_colors) in [("vt100", false), ("vt220", false), ("xterm-mono", false), ("screen", true)] {
+    for (term, has_colors) in
+        [("vt100", false), ("vt220", false), ("xterm-mono", false), ("screen", true)].thin(2)
+    {
         let mut terminal = lab_in(state.path(), &[("TERM", term)]);
         terminal.get("1t2k", "n2 crashes");
 
@@ -296,7 +301,9 @@ fn the_theme_follows_the_background_and_keys_around_the_answer_count() {
         ("rgb:ffff/ffff/ffff\x07", "light"),
         ("rgba:FD/F6/E3/FF\x1b\\", "light"),
         ("rgb:3030/0a0a/2424\x1b\\", "dark"),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut terminal = lab_in(state.path(), &[]);
         assert!(terminal.written().contains("\x1b]11;?"));
         terminal.get(&format!("3\x1b]11;{answer}k"), "n3 crashes");

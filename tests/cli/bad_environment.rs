@@ -257,7 +257,9 @@ fn a_closed_pipe_does_not_change_the_exit_status() {
         ("linearizable stale.txt", 1),
         ("check lesson.toml", 1),
         ("what-if raft --bug vote-for-all --steps 1000", 1),
-    ] {
+    ]
+    .thin(3)
+    {
         let (reader, writer) = std::io::pipe().unwrap();
         drop(reader);
         let mut command = place.bare();

@@ -143,7 +143,7 @@ fn scripts_of_any_editor_are_read() {
     assert_eq!(place.play(ELECTION.trim_end(), &[]).good(), out);
     // As copied from a web page, and as typed into a table.
     let run = "cluster raft seed=1\nrun until step == 3 within 5\n";
-    for blank in ["\u{a0}", "\t", "  "] {
+    for blank in ["\u{a0}", "\t", "  "].thin(3) {
         assert_eq!(place.play(run.replace(' ', blank), &[]).good(), place.play(run, &[]).good(), "{blank:?}");
     }
     assert_eq!(place.play("", &["--nodes", "3"]).refused().lines().count(), 1);

@@ -2,7 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::{assert_in_order, run_to_end};
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use std::collections::BTreeSet;
 use synod::i18n::Language;
 use synod::util::text_layout::width;
@@ -100,7 +100,9 @@ fn help_answers_for_script_commands_bugs_and_protocols() {
         ("own-value", "synod what-if paxos --bug own-value"),
         ("2pc", "synod lab two-phase-commit"),
         ("programs", "`what-if`"),
-    ] {
+    ]
+    .thin(3)
+    {
         let help = place.synod(&["help", word]).good();
         assert!(help.contains(part), "{word}: {help}");
     }
@@ -174,7 +176,9 @@ fn argument_errors_are_reported_in_the_users_language() {
         (&["lab", "--theme"], "`--theme` 需要一个值。\n  --theme: 设置配色主题"),
         (&["learn", "--plain", "--plain"], "`--plain` 只能指定一次。\n  --plain: 使用纯文本交互"),
         (&["--lang", "en", "measure", "--json", "--csv"], "`--json` cannot be used with `--csv`."),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut command = place.bare();
         let refused = run_to_end(
             {
@@ -202,7 +206,9 @@ fn an_invalid_number_is_reported_with_its_option_and_the_valid_range() {
         ("practice --seed 18446744073709551616", "`--seed` must be between 0 and 18446744073709551615,"),
         ("try program --steps many", "`--steps` must be a whole number, not `many`."),
         ("practice --sheet 101 --lang zh", "`--sheet` 必须在 1 到 100 之间，不能是 101。"),
-    ] {
+    ]
+    .thin(3)
+    {
         let mut command = place.bare();
         command.args(arguments.split(' '));
         let refused = run_to_end(command, "").refused();

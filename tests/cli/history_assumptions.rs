@@ -1,6 +1,7 @@
 //! `synod linearizable` gives a verdict only if it has accounted for all of a history. Otherwise it prints the command that
 //! gives one.
 
+use crate::common::tier::Thin;
 use crate::history_logs::{assert_result, table};
 use crate::history_notations::report;
 use serde_json::json;
@@ -198,7 +199,7 @@ fn assert_confirmed_in_one_run(cases: Vec<Case>, language: &str) {
     use std::process::Stdio;
 
     const FILE: &str = "Ann's $log.txt";
-    crate::common::tier::in_parallel(cases, |Case { log, quote, status }| {
+    crate::common::tier::in_parallel(cases.thin(4), |Case { log, quote, status }| {
         let folder = tempfile::tempdir().unwrap();
         std::fs::write(folder.path().join(FILE), &log).unwrap();
         let first =
@@ -275,7 +276,9 @@ fn a_doubt_says_what_is_at_stake() {
         (&table("value,found", "put,1,true;get,1,true"), "whether the key existed before", "此前是否存在"),
         (&coarse, "can hide a violation", "掩盖错误"),
         ("A 0 1 read x 0", "says that the store started empty", "表示存储起初为空"),
-    ] {
+    ]
+    .thin(3)
+    {
         for (language, phrase) in [("en", english), ("zh", chinese)] {
             let folder = tempfile::tempdir().unwrap();
             let output = crate::common::program::run(
@@ -359,7 +362,9 @@ fn what_is_known_to_be_harmless_needs_no_second_run() {
             ["write", "1, :index 0, :time 5, :v 2", "1, :index 1"],
             ["read", "nil, :index 2, :v 2", "nil, :index 3"],
         ]),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&log, &[], FAILS, "Not linearizable");
     }
 }
@@ -461,7 +466,9 @@ fn a_refusal_names_its_cause() {
         ("C1: |--Ax--|", "`append(x)`"),
         ("C1: |--append x--|", "`append(x)`"),
         ("C1: |--W1--|", "`write(1)`"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(log, &[], UNREADABLE, cause);
     }
 

@@ -400,7 +400,7 @@ fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
     let settled = ["--initial=nil", "--status=FAILURE=fail"];
     let check = |log: &[u8], options: &[&str]| check(log, &[options, &settled].concat());
     let mut verdicts = Vec::new();
-    for seed in (0..by_tier(8, 600)).thin(2) {
+    for seed in (0..by_tier(8, 600)).thin(4) {
         let mut random = Rng(seed);
         let history = random_history(&mut random);
         let plain = plain_form(&history);

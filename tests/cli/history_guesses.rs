@@ -2,7 +2,7 @@
 
 use crate::common::program::{ProcessOutput, synod};
 use crate::common::random::Rng;
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::history_notations::report;
 use Advice::{Add, Edit};
 use serde_json::json;
@@ -72,7 +72,7 @@ fn a_log_in_which_nothing_succeeded_is_undecided() {
     );
     assert_eq!(report(&log, &[])["linearizable"], json!(null));
 
-    for log in ["A 0 ? write x 1", "A 0 1 write x 1 fail", "0 :invoke :write 1\n0 :info :write 1"] {
+    for log in ["A 0 ? write x 1", "A 0 1 write x 1 fail", "0 :invoke :write 1\n0 :info :write 1"].thin(3) {
         assert_status(log, "", UNDECIDED);
     }
 }
@@ -270,7 +270,7 @@ fn a_stale_read_from_an_old_leader_stays_a_violation() {
     let servers =
         ["node,term", "node,member_id", "server,logIndex", "host_name,commit_index"].map(|it| (it, FAILS));
     let keys = ["node,cacheKey", "node,File Name"].map(|it| (it, UNDECIDED));
-    for (headings, status) in servers.into_iter().chain(keys) {
+    for (headings, status) in servers.into_iter().chain(keys).thin(3) {
         assert_status(&format!("client,start,end,op,value,{headings}\n{rows}"), "", status);
     }
 }

@@ -110,7 +110,9 @@ fn dates_are_compared_across_zones_days_and_years() {
         ("2026-12-31T23:59:59Z", "2027-01-01T08:00:01+08:00", json!(2)),
         ("2028-02-28 23:00:00", "2028-03-01 00:00:00,5", json!(90_000.5)),
         ("2026-03-01T00:30:00+0100", "2026-02-28T18:31:00-0500", json!(60)),
-    ] {
+    ]
+    .thin(3)
+    {
         let list = format!("A {write_end} {write_end} put x 1\nB {read_start} {read_start} get x nil");
         let table = format!("A;{write_end};{write_end};put;x;1\nB;{read_start};{read_start};get;x;");
         for log in [list, table] {
@@ -161,7 +163,9 @@ fn a_placeholder_is_a_value_only_if_the_history_has_it() {
         ("client,start,end,op,key,value\nA,0,1,get,x,\nA,2,3,put,x,1", &[], true),
         ("client,start,end,op,result\nA,0,1,\"put(x,1)\",\nA,2,3,get(x),", &[], false),
         ("client,start,end,op,key,value,result\nA,0,1,get,x,,ok", &[], true),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_eq!(report(log, options)["linearizable"], expected, "{log}");
     }
     assert!(text("A 0 1 get x None", &[]).contains("The result `None` was read as nil"));
@@ -270,7 +274,9 @@ fn options_override_the_built_in_names() {
         ("delete.csv", ["--column", "key"], 2, "Valid roles: client, start"),
         ("delete.csv", ["--status", "ok=good"], 2, "Valid meanings: ok, fail"),
         ("flat-cas.edn", ["--status", "fail=ok"], 2, "fixed meanings"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&fixture(name), &options, code, message);
     }
 }
@@ -322,7 +328,9 @@ fn a_read_finds_its_value_in_the_only_column_that_can_hold_it() {
         "value,result\nA,0,1,put,x,1,true\nA,2,3,get,y,,true",
         "write_value,read_value\nA,0,1,put,x,1,\nA,2,3,get,x,,1",
         "input,output\nA,0,1,put,x,1,\nA,2,3,get,y,y,",
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&format!("client,start,end,op,key,{rows}"), &[], 0, "Linearizable (2 operations)");
     }
 }
@@ -454,7 +462,9 @@ fn an_object_is_a_value_both_inside_and_outside_an_envelope() {
         (r#""value":{"value":1}"#, r#""output":{"value":1}"#, 0),
         (r#""value":{"value":1}"#, r#""output":{"value":{"value":1}}"#, 0),
         (r#""value":{"status":"new"}"#, r#""output":{"status":"failed"}"#, 1),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&write_and_read(write, read), &["--accept=collections"], code, "Columns:");
     }
 }
@@ -559,14 +569,16 @@ fn columns_are_combined_only_where_that_is_clear() {
             0,
             "`tookMicros` (duration)",
         ),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_result(&log, options, code, message);
     }
 }
 
 #[test]
 fn a_refused_write_that_is_read_gets_no_verdict_until_the_word_is_explained() {
-    for log in logs("status", &json!("ok"), &json!("Refused"), 2) {
+    for log in logs("status", &json!("ok"), &json!("Refused"), 2).thin(3) {
         assert_eq!(check(log.as_bytes(), &[]).code, Some(3), "{log}");
         assert_eq!(check(log.as_bytes(), &["--status", "Refused=refused"]).code, Some(1), "{log}");
         assert_eq!(check(log.as_bytes(), &["--status", "Refused=unknown"]).code, Some(0), "{log}");

@@ -1,6 +1,7 @@
 //! `synod linearizable` on histories as exams, textbooks, spreadsheets and tools write them.
 
 use crate::common::program::{ProcessOutput, run};
+use crate::common::tier::Thin;
 use serde_json::{Value, json};
 
 pub fn check(input: &[u8], options: &[&str]) -> ProcessOutput {
@@ -44,7 +45,9 @@ fn initial_values_come_from_the_file_or_the_option() {
         ("initially x = 0\nA 0 1 read x -1", &["--initial", "-1"], true),
         ("A 0 1 append x c\nA 2 3 read x \"a bc\"", &["--initial", "a b"], true),
         ("A 0 1 read x 1\nA 0 1 read y 2", &["--initial", "x=1,y=2"], true),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_eq!(report(input, options)["linearizable"], expected, "{input} {options:?}");
     }
     assert_eq!(report("A 0 1 write x 1\nB 2 3 read x nil", &[])["unwritten"], Value::Null);
@@ -57,7 +60,9 @@ fn an_open_read_lists_its_values() {
         ("A 0 1 write k 1\nB 2 ? write k 2\nC 2 3 get(k) -> ?", json!(["1", "2"])),
         ("C1: |-Wx1-| |-Wx2-|\nC2:   |--Rx?--|", json!([null, "1", "2"])),
         ("P1: W(x)a W(y)b\nP2: R(y)b R(x)?", json!(["a"])),
-    ] {
+    ]
+    .thin(3)
+    {
         let read = &report(input, &[])["open_reads"][0];
         assert_eq!((&read["values"], &read["complete"]), (&values, &json!(true)), "{input}");
     }
@@ -119,7 +124,7 @@ fn logs_may_hold_errors_and_other_encodings() {
         (b"[{:process :nemesis, :type :info, :f :kill}]", 3, "no operation succeeded"),
         (b"10:00:00 INFO [main] jepsen.core: Running test", 2, "This Jepsen log has no operations"),
         (b"INFO jepsen.util - 0 :invoke :write \"\xcf\"", 2, "not valid UTF-8"),
-    ] {
+    ].thin(3) {
         let output = check(input, &[]);
         assert!(output.code == Some(code) && (output.out.contains(message) || output.err.contains(message)), "{output:?}");
     }

@@ -85,7 +85,9 @@ fn other_numbers_show_that_a_duration_has_decimal_places() {
         ("duration_ms", ["10:07:00;1.125", "10:07:02;3.250", "10:07:04;5000"]),
         ("duration", ["1,000;1,125", "3,000;1,250", "5,000;1,000"]),
         ("duration", ["1.000;1", "3.000;1", "5.000;1"]),
-    ] {
+    ]
+    .thin(3)
+    {
         let (status, text) = judge(&old_read(column, times));
         assert_eq!(status, 1, "{times:?}: {text}");
     }

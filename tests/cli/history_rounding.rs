@@ -2,7 +2,7 @@
 
 use crate::common::program::synod;
 use crate::common::random::Rng;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_tier, in_parallel};
 use crate::history_notations::{check, report};
 use serde_json::json;
 
@@ -35,7 +35,7 @@ fn a_violation_that_rounding_may_explain_is_undecided() {
     let since_1970 = stale_read("start", "1799020800010,2ms", "1799020800013,2ms");
     let whole_minutes = stale_read("start", "07:02,5000ms", "07:03,100ms");
 
-    for log in [SHORT_CALLS, &whole_seconds, truncated_latency, &since_1970, &whole_minutes] {
+    for log in [SHORT_CALLS, &whole_seconds, truncated_latency, &since_1970, &whole_minutes].thin(3) {
         let text = output_of(log, &[], UNDECIDED);
         assert!(text.contains("durations are rounded") && !text.contains("=end"), "{text}");
     }
@@ -99,7 +99,9 @@ const NANOSECONDS: &str = r#"{"time":"2027-01-04T10:00:00.010000000Z","client":1
 
 #[test]
 fn a_doubt_names_the_option_that_would_decide() {
-    for (log, option, status) in [(STALE_AS_ENDS, "time=end", FAILS), (SECONDS_AS_ENDS, "ts=end", PASSES)] {
+    for (log, option, status) in
+        [(STALE_AS_ENDS, "time=end", FAILS), (SECONDS_AS_ENDS, "ts=end", PASSES)].thin(2)
+    {
         assert!(output_of(log, &[], UNDECIDED).contains(&format!("`--column {option}`")));
         assert_eq!(report(log, &[])["choices"][0]["accept"], format!("--column={option}"));
         output_of(log, &["--column", option], status);
@@ -136,7 +138,7 @@ fn two_swapped_lines_of_a_logger_do_not_show_starts() {
     let early = "time=10:00:00.290 level=INFO client=B op=get key=x value=2 duration=2ms\n";
 
     for (log, as_ends) in
-        [([swapped, write, stale].concat(), FAILS), ([swapped, early, write].concat(), PASSES)]
+        [([swapped, write, stale].concat(), FAILS), ([swapped, early, write].concat(), PASSES)].thin(2)
     {
         assert!(output_of(&log, &[], UNDECIDED).contains("--column time=end"));
         output_of(&log, &["--column", "time=end"], as_ends);
@@ -197,7 +199,9 @@ fn only_a_word_of_success_confirms_a_write_without_a_duration() {
         ("status", "?", "ok", PASSES),
         ("status", "", "timeout", PASSES),
         ("error", "", "false", PASSES),
-    ] {
+    ]
+    .thin(3)
+    {
         let log =
             format!("client,end,duration,op,value,{heading}\nA,2,{duration},put,1,{word}\nB,9,1,get,nil,\n");
         output_of(&log, &[], status);
@@ -243,7 +247,9 @@ fn the_advice_is_also_in_chinese() {
         (SECONDS_AS_ENDS, "ts=end"),
         (NANOSECONDS, "duration_ns"),
         (DASHED, "|--Wx1--|"),
-    ] {
+    ]
+    .thin(3)
+    {
         let output = synod("zh", &["linearizable", "-"], log);
         assert!((output.out + &output.err).replace('\n', "").contains(advice), "{log}");
     }

@@ -59,7 +59,9 @@ fn every_form_of_iso_8601_names_the_same_instant() {
         "2026-02-01T01:00:00+01:00[Europe/Paris]",
         "2026-02-01 01:00:00 +0100 CET m=+0.1",
         "2026-02-01 00:00:00 UTC",
-    ] {
+    ]
+    .thin(3)
+    {
         let log = format!("client;start;end;op;value\nA;2026-01-31T23:59:00Z;{time};put;1");
         assert_eq!(report(&log, &[])["order"][0]["end"], 60, "{time}");
     }
@@ -81,7 +83,9 @@ fn a_duration_is_converted_to_the_unit_of_the_start() {
         ("start,latency_ms", "1769882991.0,500", json!(1_769_882_991.5)),
         ("start,latency_ns", "2000000000,500", json!(2_000_000_500)),
         ("start,took", "2026-01-31T18:09:53Z,1.5ms", json!(0.0015)),
-    ] {
+    ]
+    .thin(3)
+    {
         let log = format!("client,{headings},op,value\nA,{times},put,1");
         assert_eq!(report(&log, &[])["order"][0]["end"], end, "{log}");
     }
@@ -105,7 +109,9 @@ fn a_return_belongs_to_the_call_of_its_client_and_request() {
         ("1,a,7,call,put,x,1;2,a,8,call,get,x,;3,a,7,return,,,;4,a,8,return,,,", 0, "read x → nil"),
         ("1,a,,call,put,x,1;2,a,,call,get,x,;3,a,,return,put,x,", 2, "NAME=request"),
         ("1,a,,return,get,x,1", 2, "history:2:6: The event `return` matches no earlier"),
-    ] {
+    ]
+    .thin(3)
+    {
         let log = format!("time,client,op_id,type,op,key,value\n{}", rows.replace(';', "\n"));
         assert_result(&log, &["--initial=nil"], code, message);
     }

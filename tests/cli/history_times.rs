@@ -3,7 +3,7 @@
 //!
 //! Each log must get its verdict, unless it has one of the [`Excuse`]s that the reference names.
 
-use crate::common::tier::{by_size, in_parallel};
+use crate::common::tier::{Thin, by_size, in_parallel};
 use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
@@ -411,7 +411,9 @@ fn only_a_log_that_fits_a_twelve_hour_clock_is_in_doubt() {
         (&["11:00", "6:00"], false),
         (&["11:00", "2:00", "7:00"], false),
         (&["2026-03-05 12:59", "2026-03-04 01:00"], true),
-    ] {
+    ]
+    .thin(3)
+    {
         let operations = ["write x 1", "read x 1", "read y nil"];
         let rows = starts
             .iter()

@@ -1,5 +1,6 @@
 //! `synod linearizable` on logs that are easy to misread.
 
+use crate::common::tier::Thin;
 use crate::history_notations::{check, report};
 
 fn fixture(name: &str) -> String {
@@ -67,7 +68,7 @@ fn two_spellings_of_a_value_leave_the_verdict_open() {
 fn two_spellings_hide_no_violation_elsewhere() {
     let log = "client,start,end,op,key,value\nA,0,1,put,x,1.0\nB,2,3,get,x,1\n";
     for key in ["x", "y"] {
-        for (read, status) in [("nil", 1), ("b'milk'", 1), ("tea", 3), ("b'tea'", 3)] {
+        for (read, status) in [("nil", 1), ("b'milk'", 1), ("tea", 3), ("b'tea'", 3)].thin(2) {
             assert_verdict(&format!("{log}A,4,5,put,{key},tea\nB,6,7,get,{key},{read}"), status, "");
         }
     }

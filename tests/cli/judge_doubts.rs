@@ -5,6 +5,7 @@ use crate::commands::Place;
 use crate::common::program::{ProcessOutput, run};
 #[cfg(unix)]
 use crate::common::pty::Terminal;
+use crate::common::tier::Thin;
 use crate::judge_blame::{THREE, Trace, follower, vote};
 use serde_json::{Value, json};
 
@@ -100,7 +101,7 @@ fn assert_confirmed(place: &Place, arguments: &[&str], options: &str, status: i3
 
 #[test]
 fn files_that_fail_only_as_one_run_are_undecided() {
-    for (leader, term) in [("a", 1), ("c", 1), ("c", 2)] {
+    for (leader, term) in [("a", 1), ("c", 1), ("c", 2)].thin(3) {
         let place = place_with(&[("1", election("a", term)), ("2", election(leader, term))]);
         let report = assert_confirmed(&place, &["1", "2"], "--accept runs", 0);
         assert!(report.starts_with("Undecided") && report.contains("`--accept one-run`"), "{report}");
@@ -232,7 +233,7 @@ fn unknown_and_contradictory_confirmations_are_refused() {
 
 #[test]
 fn a_change_of_members_convicts_nobody() {
-    for script in [SHRINKS, SHRINKS_AT_ONCE] {
+    for script in [SHRINKS, SHRINKS_AT_ONCE].thin(2) {
         let place = place_with_export(script);
         assert_confirmed(&place, &["run.jsonl"], "--accept members", 0);
         assert_eq!(place.synod(&["judge", "--strict", "run.jsonl"]).code, Some(3));

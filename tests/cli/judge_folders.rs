@@ -2,6 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::run;
+use crate::common::tier::Thin;
 use crate::judge::AS_PART;
 use crate::judge_blame::{THREE, Trace, vote};
 use serde_json::{Value, json};
@@ -189,7 +190,7 @@ fn the_files_of_one_run_do_not_pass_one_by_one() {
 
 #[test]
 fn a_folder_for_each_node_does_not_pass_as_a_course() {
-    for prefix in ["", "node-", "host"] {
+    for prefix in ["", "node-", "host"].thin(3) {
         let names = ["a", "b", "c"].map(|node| format!("{prefix}{node}/t.jsonl"));
         let place = class(&[(&names[0], part("a")), (&names[1], part("b")), (&names[2], part("c"))]);
 

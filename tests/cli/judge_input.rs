@@ -1,6 +1,7 @@
 //! Tests how `synod judge` reads its input: encodings, limits, very large indexes and directories.
 
 use crate::common::program::{ProcessOutput, run};
+use crate::common::tier::Thin;
 use crate::judge::{AS_PART, HEADER, judge, state, student};
 use crate::judge_missing_lines::verdict_of;
 use serde_json::{Value, json};
@@ -58,7 +59,7 @@ fn bytes_that_are_not_utf8_are_refused_in_a_step_and_harmless_in_other_output() 
         b"caf\xe9 {\"kind\": \"crash\", \"node\": \"a\"}",
         b"{\"kind\": \"client_request\", \"node\": \"a\", \"command\": \"x=\xe9\xa2",
     ];
-    for line in skipped {
+    for line in skipped.thin(3) {
         let output = with_line(line);
         assert!(output.code == Some(1) && output.out.starts_with("run:3: Raft does not allow"), "{output:?}");
     }
@@ -102,7 +103,7 @@ fn after_snapshot(lines: &[String], base: u64) -> Vec<String> {
 
 #[test]
 fn huge_indexes_do_not_change_a_verdict() {
-    for (mistake, expected) in [("", "right"), ("old-message-deletes", "wrong")] {
+    for (mistake, expected) in [("", "right"), ("old-message-deletes", "wrong")].thin(2) {
         let acts = |seed| {
             let mut run = student::Run::new(mistake, seed);
             (0..300).for_each(|_| run.step());
@@ -218,7 +219,9 @@ fn a_json_document_is_refused_with_the_form_of_a_trace() {
         format!("[\n{}\n]", votes_twice().replace('\n', ",\n")),
         format!("[{}]", votes_twice().replace('\n', ",\n")),
         format!("{:#}\n{:#}", objects[0], objects[1]),
-    ] {
+    ]
+    .thin(3)
+    {
         let error = judge(&[("run", text)], &[]).refused();
         assert!(error.contains("one JSON object on each line"), "{error}");
     }

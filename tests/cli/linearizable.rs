@@ -137,7 +137,9 @@ fn times_may_have_decimals() {
         "A 0.1 0.25 write x 1\nB 0.3 2 read x nil",
         "A [0.1, 0.25] write x 1\nB 0.3..2 read x nil",
         "client;start;end;op\nA;0,1;0,25;put(x,1)\nB;0,3;2;get(x) -> nil",
-    ] {
+    ]
+    .thin(3)
+    {
         let output = check(stale, &[]);
         assert_eq!(output.code, Some(1), "{output:?}");
         assert_in_order(&output.out, &["0.1 ", "0.25 ", "0.3 ", "ends at time 2 "]);
@@ -160,7 +162,9 @@ fn lines_may_be_numbered_and_writes_may_be_assignments() {
         "(1) A 0 4 r ← 1\n(2) B 5 6 R(r)1",
         "1 A 0 4 r <- 1\n2 B 5 6 read r 1",
         "1,A,0,4,r := 1\n2,B,5,6,read,r,1",
-    ] {
+    ]
+    .thin(3)
+    {
         assert_eq!(check(text, &["--json"]).out, expected, "{text}");
     }
     assert_eq!(check("1. P1: x := 1  x := 2\n2. P2: R(x)2 R(x)1", &[]).code, Some(1));

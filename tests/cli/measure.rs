@@ -1,6 +1,7 @@
 //! `synod measure`: the same script many times, and the distribution of a value.
 
 use crate::commands::Place;
+use crate::common::tier::Thin;
 use serde_json::Value;
 use std::sync::atomic::AtomicUsize;
 use synod::catalog::{Setup, protocol};
@@ -110,7 +111,9 @@ fn an_invalid_measurement_is_rejected_with_a_reason() {
         (WRITE, &["--value", "time", "--vary", "colour=red"], "`colour`"),
         ("cluster raft\ncrash n5\n", &["--value", "time", "--vary", "nodes=5,3"], "script:2:7: "),
         ("cluster raft\nexpect leaders|length == 1\n", &["--value", "time"], "`--seed 1` stopped"),
-    ] {
+    ]
+    .thin(3)
+    {
         let done = measured(script, arguments);
         assert!(done.code != Some(0) && done.err.contains(said), "{arguments:?}: {}", done.err);
         assert!(done.out.is_empty());

@@ -2,6 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::{ProcessOutput, run};
+use crate::common::tier::Thin;
 use crate::progress_class::own_lesson;
 
 const MANUAL: &str = include_str!("../../docs/write-a-mission.md");
@@ -236,7 +237,7 @@ fn a_long_run_resumes_in_plain_text_and_can_be_undone() {
 #[test]
 fn an_import_keeps_the_mission_that_has_come_further() {
     let inputs = ["isolate n1\n", "isolate n1\nrequest n1 mine=1\n"];
-    for (own, imported) in [(inputs[0], inputs[1]), (inputs[1], inputs[0])] {
+    for (own, imported) in [(inputs[0], inputs[1]), (inputs[1], inputs[0])].thin(2) {
         let (here, there) = (Place::new(), Place::new());
         play_both_sides(&here, own);
         play_both_sides(&there, imported);

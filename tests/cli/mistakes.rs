@@ -2,7 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::{PYTHON, isolated_command};
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::help::{arguments, readers_folder};
 
 /// What is typed after `synod`, and the command that the error offers.
@@ -196,7 +196,9 @@ fn a_line_whose_words_fit_gets_no_other_command() {
         "test paxos",
         "progress raft",
         "linearizable raft",
-    ] {
+    ]
+    .thin(3)
+    {
         let said = error(&place, line);
         assert!(!said.contains("Try:") && !said.contains("Did you mean"), "{line}: {said}");
     }
@@ -292,7 +294,9 @@ fn a_wrong_line_in_place_of_the_cluster_command_is_named() {
         ("// my run\ncluster paxos\npropose n1 tea\n", 1, "`//`"),
         ("# my run\n\nclustr paxos\n", 3, "`clustr`"),
         ("kill n1\ncluster raft\n", 1, "`kill`"),
-    ] {
+    ]
+    .thin(3)
+    {
         place.write("run.synod", script);
         for command in ["play", "diagram", "page"] {
             let error = place.synod(&[command, "run.synod"]).refused();

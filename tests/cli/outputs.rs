@@ -2,6 +2,7 @@
 
 use crate::commands::{ELECTION, Place};
 use crate::common::program::{ProcessOutput, run};
+use crate::common::tier::Thin;
 use crate::help::arguments;
 use std::collections::BTreeSet;
 
@@ -87,7 +88,7 @@ fn every_option_that_takes_a_path_is_tested_here() {
 
 #[test]
 fn a_file_of_any_other_name_is_refused() {
-    for (line, _) in OUTPUTS {
+    for (line, _) in OUTPUTS.thin(3) {
         for file in ["README.md", "run.synod", "run.jsonl", "Makefile"] {
             assert!(!replaces(line, file, WORK), "{line} {file}");
         }
@@ -133,7 +134,7 @@ fn a_page_of_any_name_can_be_written_again() {
 
 #[test]
 fn a_script_or_a_diagram_that_the_user_has_edited_is_kept() {
-    for (line, _) in OUTPUTS.iter().filter(|(_, kind)| matches!(kind, Kind::Script | Kind::Mermaid)) {
+    for (line, _) in OUTPUTS.iter().filter(|(_, kind)| matches!(kind, Kind::Script | Kind::Mermaid)).thin(2) {
         let contents = output_of(line);
         let edits =
             [format!("{WORK}\n{contents}"), contents.replacen("n1", "n2", 1), format!("{contents}{WORK}\n")];
@@ -146,7 +147,7 @@ fn a_script_or_a_diagram_that_the_user_has_edited_is_kept() {
 #[test]
 fn a_key_is_replaced_only_by_the_key_of_the_same_exam() {
     let key = output_of("practice --sheet 1 electable --seed 2 --key");
-    for (line, _) in OUTPUTS {
+    for (line, _) in OUTPUTS.thin(3) {
         assert!(!replaces(line, "exam-key.html", &key), "{line}");
     }
     assert!(!replaces("page in.synod --output", "exam-key.htm", &key));
@@ -160,7 +161,7 @@ fn a_link_is_judged_by_its_target_and_a_device_is_written() {
     let place = with_script();
     place.write("raft.py", WORK);
     std::os::unix::fs::symlink("raft.py", place.path("out.html")).unwrap();
-    for (line, _) in OUTPUTS {
+    for (line, _) in OUTPUTS.thin(3) {
         assert!(write_to(&place, line, "out.html", "en").refused().contains("raft.py"), "{line}");
         assert_ne!(write_to(&place, line, "/dev/null", "en").code, Some(2), "{line}");
     }

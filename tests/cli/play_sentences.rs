@@ -1,6 +1,7 @@
 //! What `synod play` says about steps for which a rule's usual sentence would be false.
 
 use crate::common::program::synod;
+use crate::common::tier::Thin;
 
 fn play(language: &str, script: &str) -> String {
     let done = synod(language, &["play", "-"], &script.replace("; ", "\n"));
@@ -18,7 +19,9 @@ fn a_node_that_is_alone_is_not_said_to_send_anything() {
         "raft nodes=1 option=prevote=on option=check_quorum=on option=leader_noop=on",
         "multi-paxos nodes=1 option=elections=on",
         "passive nodes=1",
-    ] {
+    ]
+    .thin(3)
+    {
         let reads = if cluster.starts_with("raft") { "read n1 x; read n1 x lease" } else { "" };
         let script = format!("cluster {cluster}; run 400ms; write n1 x=1; run 100ms; {reads}");
         let [in_english, in_chinese] = ["en", "zh"].map(|language| play(language, &script));

@@ -1,6 +1,7 @@
 //! `synod progress` in the real program: its output, what it deletes, and that it loses nothing else.
 
 use crate::common::program::isolated_command;
+use crate::common::tier::Thin;
 use std::path::PathBuf;
 use std::process::{Output, Stdio};
 use synod::teaching::lesson::library::library;
@@ -229,7 +230,9 @@ fn a_guess_in_a_built_in_lesson_is_listed_only_in_json_and_csv() {
 #[test]
 fn a_guess_in_a_teachers_lesson_is_stored_but_not_scored() {
     let source = include_str!("../../lessons/agree/one-server.toml").replace("one-server", "my-own");
-    for (file, guess, has_score) in [("guess.toml", "guess = true", false), ("question.toml", "", true)] {
+    for (file, guess, has_score) in
+        [("guess.toml", "guess = true", false), ("question.toml", "", true)].thin(2)
+    {
         let place = crate::commands::Place::new();
         place.write(file, source.replace("guess = true", guess));
         place.fed(&["learn", "--plain", file, "--task", "good-year"], "1\n").good();

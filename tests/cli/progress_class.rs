@@ -2,6 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::assert_in_order;
+use crate::common::tier::Thin;
 use serde_json::{Value, json};
 use synod::teaching::lesson::course;
 use synod::teaching::progress::record::{LessonRecord, Progress};
@@ -225,7 +226,9 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
         ["progress.toml", "laptop/progress.toml"],
         ["a.txt", "b.json"],
         ["progress.toml", "progress.toml.week2"],
-    ] {
+    ]
+    .thin(2)
+    {
         let place = with_files(&[
             (&format!("bob/{first_file}"), &first),
             (&format!("bob/{later_file}"), if later_file.ends_with("json") { &later_json } else { &later }),
@@ -253,7 +256,9 @@ fn a_damaged_file_is_reported_beside_the_results_of_the_others() {
         ("progress.toml", "?"),
         ("progress.toml.txt", ""),
         ("week2.toml", &newer),
-    ] {
+    ]
+    .thin(3)
+    {
         let place = with_files(&[("bob/week1.toml", &whole), (&format!("bob/{file}"), text)]);
         let bob = &as_json(&place, &[])["students"][0];
         assert!(bob["finished"] == 1 && bob["error"].as_str().unwrap().contains(file), "{bob}");

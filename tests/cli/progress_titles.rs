@@ -1,6 +1,7 @@
 //! Lessons of a teacher that have the same id: a record follows a new title, but does not pass to another lesson.
 
 use crate::commands::Place;
+use crate::common::tier::Thin;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use synod::teaching::progress::record::{LessonRecord, Progress};
@@ -44,7 +45,7 @@ fn after_week_1(has_hashes: bool) -> (Place, LessonRecord) {
 
 #[test]
 fn a_lesson_with_mostly_other_texts_leaves_the_record_alone() {
-    for changed_texts in [2, 3] {
+    for changed_texts in [2, 3].thin(2) {
         let (place, week_1) = after_week_1(true);
         let records = open(&place, &lesson("Week 2", changed_texts));
         assert_eq!(records["my-own/week-1"], week_1);
@@ -54,7 +55,7 @@ fn a_lesson_with_mostly_other_texts_leaves_the_record_alone() {
 
 #[test]
 fn a_record_follows_a_new_title_if_most_texts_stay_or_it_has_no_hashes() {
-    for (has_hashes, changed_texts) in [(true, 0), (true, 1), (false, 3)] {
+    for (has_hashes, changed_texts) in [(true, 0), (true, 1), (false, 3)].thin(3) {
         let (place, _) = after_week_1(has_hashes);
         let records = open(&place, &lesson("Majorities", changed_texts));
         assert_eq!(Vec::from_iter(records.keys()), ["my-own/majorities"]);

@@ -4,6 +4,7 @@
 
 use crate::commands::Place;
 use crate::common::folders::paths_in;
+use crate::common::tier::Thin;
 use serde_json::{Map, Value, json};
 use synod::i18n::Language;
 use synod::session::Session;
@@ -56,7 +57,8 @@ fn a_run_with_a_version_replays_as_it_ran() {
 #[test]
 fn a_run_without_a_version_replays_as_it_ran_or_offers_that_version() {
     for (name, format, script, result) in fixtures() {
-        for script in [script.clone(), format!("\u{feff}# Notes\r\n{}", script.replace('\n', "\r\n"))] {
+        for script in [script.clone(), format!("\u{feff}# Notes\r\n{}", script.replace('\n', "\r\n"))].thin(2)
+        {
             let (replayed, notice) = replay(&script);
             let is_offered = format == "1" && notice.contains("`format=1`");
             assert!(replayed == result || is_offered, "{name}: {notice}");
@@ -277,7 +279,9 @@ fn a_format_that_is_older_than_an_option_or_a_bug_is_tried_last() {
     for script in [
         format!("cluster multi-paxos nodes=3 seed=5 option=elections=on\n{missed_write}"),
         format!("cluster raft nodes=3 seed=1 break=lead-at-once\ninject refusal-resets-timer\n{late_vote}"),
-    ] {
+    ]
+    .thin(3)
+    {
         let [in_format_3, in_format_5] = ["3", "5"].map(|format| replay(&with_format(&script, format)));
         assert_ne!(in_format_3, in_format_5);
         assert_eq!(replay(&script), in_format_5);

@@ -1,6 +1,7 @@
 //! A script whose expectation is false does not exit with 0.
 
 use crate::common::program::{self, ProcessOutput};
+use crate::common::tier::Thin;
 use synod::session::Session;
 
 fn play(script: &str) -> ProcessOutput {
@@ -64,7 +65,9 @@ fn syntax_inside_a_value_stays_there_and_gets_a_note() {
         ("n=7", None),
         ("tea; milk", None),
         ("a round table", None),
-    ] {
+    ]
+    .thin(3)
+    {
         let done =
             play(&format!("cluster paxos\npropose n1 {value}\nsettle\nexpect chosen == ['{value}']\n"));
         assert_eq!(done.code, Some(0), "{}", done.err);

@@ -4,6 +4,7 @@
 
 use crate::common::program;
 use crate::common::pty::{Terminal, folder};
+use crate::common::tier::Thin;
 use std::path::Path;
 use std::time::Duration;
 
@@ -64,7 +65,9 @@ fn only_a_file_can_be_watched() {
         (&["learn", "--watch"], "LESSON"),
         (&["learn", "--watch", "none.toml"], "Cannot read none.toml"),
         (&["learn", "--watch", "none.toml", "--plain"], "--plain"),
-    ] {
+    ]
+    .thin(3)
+    {
         let done = program::run(&state.path().join("state"), state.path(), "en", arguments, "");
         assert_eq!(done.code, Some(2), "{arguments:?}");
         assert!(

@@ -2,7 +2,7 @@
 
 use crate::commands::Place;
 use crate::common::program::assert_in_order;
-use crate::common::tier::{by_tier, in_parallel};
+use crate::common::tier::{Thin, by_tier, in_parallel};
 use serde_json::Value;
 
 mod bugs;
@@ -155,7 +155,9 @@ fn bad_arguments_are_refused_at_once() {
         (&["--timeout", "5"], "use `--seconds`"),
         (&["-o", "no/such/folder"], "no/such/folder"),
         (&["active", "--server", "true"], "not supported"),
-    ] {
+    ]
+    .thin(3)
+    {
         let error = place.synod(&[&["what-if"], arguments].concat()).refused();
         assert!(error.contains(part), "{arguments:?}: {error}");
     }
@@ -197,7 +199,7 @@ fn unchanged_protocols_report_nothing() {
     ]);
     let seeds = by_tier(1, 3);
     in_parallel(
-        cases.flat_map(|case| (1..=seeds).map(move |seed| (case.clone(), seed))),
+        cases.flat_map(|case| (1..=seeds).map(move |seed| (case.clone(), seed))).thin(4),
         |((protocol, options), seed)| {
             let seed = seed.to_string();
             let mut arguments = vec![protocol, "--steps", by_tier("1000", "25000"), "--seed", &seed];

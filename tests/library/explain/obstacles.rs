@@ -1,5 +1,6 @@
 //! Small runs in which the obvious explanation is the wrong one.
 
+use crate::common::tier::Thin;
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
 use synod::session::{Session, describe};
@@ -138,7 +139,9 @@ fn slots_are_described_one_by_one_and_a_no_op_is_named() {
         ("why-not choose b=2", "b=2 was proposed for slot 2, where a no-op was chosen"),
         ("clients", "confirmed (slot 4)"),
         ("leaders", "n2 has acted as the leader with ballot 2.n2"),
-    ] {
+    ]
+    .thin(3)
+    {
         assert_explains(&printed("multi-paxos", &commands, view), &[part], " –");
     }
     assert_explains(

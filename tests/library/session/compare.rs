@@ -313,7 +313,9 @@ fn invalid_comparisons_explain_the_valid_ones() {
         (&["paxos"], "branch one\nshow compare mian\n", "Did you mean `main`?"),
         (&["paxos"], "branch one\nbranch two\nshow compare\n", "Specify a branch: main, one."),
         (&["paxos"], "show twni\n", "Did you mean `twin`?"),
-    ] {
+    ]
+    .thin(3)
+    {
         let (code, said) = played(arguments, script);
         assert!(code == Some(2) && said.contains(expected), "{arguments:?} {script:?}: {code:?} {said}");
     }

@@ -105,7 +105,7 @@ proptest! {
         wander(&mut session, &moves);
         let stored = |line: &String| session.parse(line).unwrap().unwrap().to_string();
         let all: Vec<String> = all_lines(&session).iter().map(stored).collect();
-        for event in session.cluster().enabled_events() {
+        for event in session.cluster().enabled_events().thin(3) {
             let line = command_of(&event, session.cluster()).to_string();
             prop_assert!(all.contains(&line), "{} is not among {:?}", line, all);
         }

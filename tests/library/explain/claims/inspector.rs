@@ -2,7 +2,7 @@
 
 use super::runs::{Run, seeds};
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use crate::screen::harness::theme;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -24,7 +24,7 @@ fn at_random_moments(mut check: impl FnMut(&mut Session, &mut Rng)) {
         let bugs: Vec<_> = profile.bugs().map(Some).collect();
         let with_bug = (0..).zip(bugs.repeat(by_tier(1, 3)));
 
-        for (seed, bug) in unchanged.chain(with_bug) {
+        for (seed, bug) in unchanged.chain(with_bug).thin(3) {
             let mut random = Rng(seed);
             let mut session = Run::random(profile.name, seed, &mut random).session;
             let moments = session.history().len() + 1;

@@ -5,7 +5,7 @@
 
 use super::runs::{self, Run};
 use crate::common::random::Rng;
-use crate::common::tier::by_tier;
+use crate::common::tier::{by_size, by_tier};
 use crate::screen::harness::{app, session};
 use crate::screen::picture::overview::argument;
 use std::collections::{BTreeMap, BTreeSet};
@@ -599,17 +599,17 @@ fn steps_and_phases_of_raft_are_explained_truly() {
 
 #[test]
 fn steps_and_phases_of_paxos_are_explained_truly() {
-    refute("paxos", by_tier(4, 300), &["rule.paxos.accept.chosen"]);
+    refute("paxos", by_size(2, by_tier(4, 300)), &["rule.paxos.accept.chosen"]);
 }
 
 #[test]
 fn steps_with_separate_roles_are_explained_truly() {
-    refute(super::runs::SEPARATE_PAXOS, by_tier(3, 40), &["rule.paxos.accept.chosen"]);
+    refute(super::runs::SEPARATE_PAXOS, by_size(1, by_tier(3, 40)), &["rule.paxos.accept.chosen"]);
 }
 
 #[test]
 fn steps_and_phases_of_multi_paxos_are_explained_truly() {
-    refute("multi-paxos", by_tier(2, 200), &["rule.multi-paxos.accept.chosen"]);
+    refute("multi-paxos", by_size(1, by_tier(2, 200)), &["rule.multi-paxos.accept.chosen"]);
 }
 
 #[test]
@@ -621,11 +621,11 @@ fn steps_and_phases_of_multi_paxos_with_elections_are_explained_truly() {
 
 #[test]
 fn steps_and_phases_of_two_phase_commit_are_explained_truly() {
-    refute("two-phase-commit", by_tier(4, 300), &["rule.two-phase-commit.yes.persisted"]);
+    refute("two-phase-commit", by_size(2, by_tier(4, 300)), &["rule.two-phase-commit.yes.persisted"]);
 }
 
 #[test]
 fn steps_and_phases_of_simple_replication_are_explained_truly() {
-    refute("passive", by_tier(2, 100), &["rule.passive.wait.missing"]);
-    refute("active", by_tier(2, 100), &["rule.active.execute.outcome"]);
+    refute("passive", by_size(1, by_tier(2, 100)), &["rule.passive.wait.missing"]);
+    refute("active", by_size(1, by_tier(2, 100)), &["rule.active.execute.outcome"]);
 }

@@ -4,7 +4,7 @@ use super::runs::Run;
 use super::{Claim, Question, attempts, questions, steps};
 use crate::common::random::Rng;
 use crate::common::sessions::session_from_script;
-use crate::common::tier::by_tier;
+use crate::common::tier::{Thin, by_tier};
 use synod::explain::why::{CausalHistory, Subject};
 use synod::model::{Activity, AnyEnvelope, Event, Facts, NodeId, Timer, UiText};
 use synod::sim::Step;
@@ -179,7 +179,9 @@ fn each_kind_of_fault_is_named_as_the_cause_of_a_timeout() {
             ("slow n1>n2 900ms", "slow"),
             ("loss 100%", "lost"),
             ("timeout n2", "forced"),
-        ] {
+        ]
+        .thin(3)
+        {
             assert_eq!(causes_after(cluster, fault), [cause], "{cluster}; {fault}");
         }
         assert_eq!(causes_after(cluster, "timeouts n2=10..10"), ["unsent", "short-timer"], "{cluster}");

@@ -1,5 +1,6 @@
 //! The entries of the home screen, and where they lead.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{NORMAL, home, screen};
 use crate::screen::driver::press;
 use synod::i18n::Language;
@@ -153,7 +154,7 @@ fn the_paging_keys_move_the_selection() {
 #[test]
 fn three_groups_list_every_mission_and_challenge_with_its_description() {
     let challenges = library().iter().filter(|card| card.chapter == "challenges").count();
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let mut count = 0;
         for group in ["lab-missions", "shortest-runs", "hidden-bugs"] {
             let mut state = home(language);

@@ -91,7 +91,7 @@ fn a_long_text_continues_below_the_same_picture() {
     let short = after(&mut open_source(&format!("{SHOP}text.en = 'Paragraph'")), "");
     let picture = short.split_once("Paragraph").unwrap().0;
 
-    for key in ["space", "enter", "→", "pgdn"] {
+    for key in ["space", "enter", "→", "pgdn"].thin(3) {
         let mut state = open_source(&format!("{SHOP}{}", long_text()));
         let [first, second] = ["", key].map(|keys| after(&mut state, keys));
         assert!(first.starts_with(picture) && second.starts_with(picture), "{first}\n{second}");

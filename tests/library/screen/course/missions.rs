@@ -156,7 +156,7 @@ fn a_mission_from_the_home_screen_is_marked_as_solved_and_skips_nothing_of_the_c
 
 #[test]
 fn the_search_finds_each_mission_by_its_title() {
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let mut app = App(home(language));
         for mission in missions() {
             press(&mut app, "/");
@@ -362,7 +362,7 @@ fn the_page_of_a_mission_lists_messages_in_the_order_of_the_lab() {
 
 #[test]
 fn most_of_a_title_finds_its_mission_first() {
-    for language in Language::all() {
+    for language in Language::all().thin(2) {
         let mut app = App(home(language));
         for mission in missions() {
             let title = mission.title(language);

@@ -182,7 +182,7 @@ fn a_heartbeat_refills_every_timer() {
     let mut pages = [0, 1].map(|beat| at("kill-a-leader", "phases", Page::Animation(beat)));
     assert_shows(&mut pages[0], &["heartbeat", "━━"]);
 
-    for size in SIZES {
+    for size in SIZES.thin(3) {
         let [before, after] = pages.each_mut().map(|page| {
             let seen = picture(page, size);
             seen.split(" ms")
@@ -265,7 +265,7 @@ fn each_side_of_a_partition_has_its_own_label() {
 #[test]
 fn a_side_is_not_called_a_minority_if_its_nodes_count_other_members() {
     let mut state = at("raft-joint-consensus", "which-side", Page::Text);
-    for size in SIZES {
+    for size in SIZES.thin(2) {
         assert!(!picture(&mut state, size).contains("minority"));
     }
     assert_wall_separates(state, &["n1 follower", "old 2 of 3"], &["n4 follower", "old 1 of 3, new 3 of 3"]);

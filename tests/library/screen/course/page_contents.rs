@@ -1,5 +1,6 @@
 //! Pages show what their text says, and reveal nothing too early.
 
+use crate::common::tier::Thin;
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
@@ -115,7 +116,9 @@ fn the_pictures_of_the_bad_night_have_the_elections_and_the_step_down_of_their_t
     for (keys, rows) in [
         ("space", &["RequestVote", "vote granted", "AppendEntries [t2 +20]", "⊗ crashed"][..]),
         ("space space", &["stale term", "RequestVote", "vote granted", "AppendEntries [t1 +50]"]),
-    ] {
+    ]
+    .thin(2)
+    {
         let seen = screen(&mut lesson_after("raft-figure-8", 0, keys, Language::En), NORMAL);
         let mut lines = seen.iter();
         assert!(rows.iter().all(|row| lines.any(|line| line.contains(row))), "{seen:#?}");

@@ -147,7 +147,7 @@ fn the_inspector_follows_the_selection_until_the_next_move() {
 
 #[test]
 fn the_enter_that_the_lab_needs_after_a_key_delivers_nothing() {
-    for keys in ["3 c", "5 t 1 x"] {
+    for keys in ["3 c", "5 t 1 x"].thin(2) {
         let mut state = election(keys);
         let before = moves(&state);
         press(&mut state, "enter");

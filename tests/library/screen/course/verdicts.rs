@@ -56,7 +56,7 @@ fn every_verdict_shares_the_screen_with_the_outcome() {
 
 #[test]
 fn a_verdict_waits_for_the_animation_and_no_key_skips_it() {
-    for key in ["space", "enter", "→", "pgdn"] {
+    for key in ["space", "enter", "→", "pgdn"].thin(3) {
         let mut app = open("one-server/good-year", Language::En);
         app.reduced_motion = false;
         answer(&mut app, 0);

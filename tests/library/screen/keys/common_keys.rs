@@ -1,7 +1,7 @@
 //! Presses the keys that users of less, vim and lazygit try, in every [context](super::contexts).
 
 use super::contexts::{CONTEXTS, Context, Habits, Kind, after, play, rows_for};
-use crate::common::tier::in_parallel;
+use crate::common::tier::{Thin, in_parallel};
 use crate::screen::driver::key;
 use crate::screen::harness::{render, rows};
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
@@ -251,7 +251,7 @@ fn check(cases: Vec<(&'static Context, Language)>) {
     let only = std::env::var("SYNOD_CONTEXT").unwrap_or_default();
     let cases = cases.into_iter().filter(|(context, _)| context.name().contains(&only));
 
-    let faults = in_parallel(cases, |(context, language)| {
+    let faults = in_parallel(cases.thin(2), |(context, language)| {
         let mut trial = Trial::new(context, language);
         trial.check_way_back();
         trial.check_that_keys_act_or_answer();

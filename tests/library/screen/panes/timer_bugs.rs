@@ -28,7 +28,7 @@ fn assert_only_twin_elects(app: &mut App) {
 
 #[test]
 fn a_few_phases_show_that_only_correct_raft_elects_a_leader() {
-    for (bug, language) in BUGS.into_iter().zip([Language::En, Language::Zh]).thin(2) {
+    for (bug, language) in BUGS.into_iter().zip([Language::En, Language::Zh]) {
         let mut app = home_lab("raft", &format!("`:break {bug}` enter g"));
         app.language = language;
         let start = screen(&mut app, NARROW);
