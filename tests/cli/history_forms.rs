@@ -395,6 +395,7 @@ fn name_value_lines(rows: &[Row<'_>]) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_form_gets_the_verdict_of_the_plain_one_or_names_the_ambiguity() {
     // The plain form means these, and synod would ask about them.
     let settled = ["--initial=nil", "--status=FAILURE=fail"];

@@ -293,6 +293,7 @@ fn cut_off(micros: usize, resolution: usize, unit: usize) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_rounding_convicts_a_correct_log() {
     let mut logs = Vec::new();
     for seed in 0..by_tier(2, 50) {

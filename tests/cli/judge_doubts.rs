@@ -100,6 +100,7 @@ fn assert_confirmed(place: &Place, arguments: &[&str], options: &str, status: i3
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn files_that_fail_only_as_one_run_are_undecided() {
     for (leader, term) in [("a", 1), ("c", 1), ("c", 2)].thin(3) {
         let place = place_with(&[("1", election("a", term)), ("2", election(leader, term))]);
@@ -193,6 +194,7 @@ fn a_wrong_step_needs_no_other_node() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn one_command_settles_all_doubts() {
     let mut idle = only_restarts();
     idle.lines.truncate(2);

@@ -96,6 +96,7 @@ fn files_are_read_in_the_encodings_that_editors_save() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn unreadable_input_gets_its_line_and_the_cause() {
     for (output, message) in [
         (

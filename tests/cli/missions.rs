@@ -39,6 +39,7 @@ fn assert_reported(changes: &[(&str, &str)], place: &str, advice: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mistake_in_a_mission_gets_its_file_line_and_fix() {
     let task = "id = \"depose\"";
     let (first, second) = ("'n1' in cut_off", "ever(leaders|length == 2) and n1.term > before.n1.term");

@@ -287,6 +287,7 @@ fn a_handout_promises_a_solution_only_if_its_answers_have_the_commands() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_slide_shows_terms_and_votes_and_sums_up_its_events() {
     let (page, slides) =
         slides_of("cluster raft\ngiven n1 1 term=6 vote=n2\ntimeout n1\nsettle\ncluster paxos\n");

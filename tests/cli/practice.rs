@@ -164,6 +164,7 @@ fn an_unknown_topic_is_not_suggested_to_itself() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_revision_page_numbers_its_questions_and_links_to_every_subject() {
     let page = synod("en", &["page", "--revise"], "").out;
     let article = between(&page, "<article", "</article>")[0];

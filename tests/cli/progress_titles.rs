@@ -153,6 +153,7 @@ fn a_new_question_under_a_new_title_gets_its_own_first_answer() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_copy_of_a_built_in_lesson_takes_no_answer_to_another_question() {
     let place = Place::new();
     let finish = ["learn", "--plain", "raft-commit", "--task", "lost-answer"];

@@ -20,6 +20,7 @@ fn starting_in(seconds: u32) -> Place {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_command_gives_a_verdict_on_a_server_that_has_not_responded() {
     if !is_installed(PYTHON) {
         return;

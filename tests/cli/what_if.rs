@@ -94,6 +94,7 @@ fn verdicts(report: &Value) -> [String; 2] {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_violation_is_shown_as_a_diagram_and_saved() {
     let place = Place::new();
     let output =
@@ -138,6 +139,7 @@ fn the_same_seed_gives_the_same_report() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_search_that_runs_out_of_time_says_so() {
     let output = Place::new().synod(&["what-if", "--steps", "99999999999", "--seconds", "1"]);
     assert_eq!(output.code, Some(3), "{output:?}");
@@ -184,6 +186,7 @@ fn some_designs_fail_without_any_change() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn unchanged_protocols_report_nothing() {
     let options =
         ["leader_noop=on", "batch=1", "timeouts=equal", "prevote=on", "check_quorum=on", "lease=on"];

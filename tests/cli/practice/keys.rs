@@ -39,6 +39,7 @@ fn each_exam_gets_a_new_seed_which_only_its_key_and_standard_error_show() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn only_a_given_seed_replaces_a_key() {
     for (options, key_file) in
         [(&["-o", "e.html"][..], "e-key.html"), (&["-o", "e.html", "--key", "k"], "k")].thin(2)

@@ -14,6 +14,7 @@ fn text(name: &str, steps: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_wrong_balance_is_shown_with_the_step_that_causes_it() {
     if !has_python() {
         return;
@@ -38,6 +39,7 @@ fn a_wrong_balance_is_shown_with_the_step_that_causes_it() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_crash_says_what_was_lost() {
     if has_python() {
         let out = text("balance-in-memory", "3000");
@@ -49,6 +51,7 @@ fn a_crash_says_what_was_lost() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_stuck_run_includes_the_step_in_which_the_change_acts() {
     if has_python() {
         let out = text("commit-on-all", "1000");
@@ -104,6 +107,7 @@ fn a_decision_without_a_majority_is_only_a_note() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn clients_retry_only_if_serials_is_set() {
     let with = |options: &[&str]| {
         report(&Place::new(), &[&["--steps", by_tier("2000", "50000")], options].concat(), &[])

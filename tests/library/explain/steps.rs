@@ -125,6 +125,7 @@ fn every_view_says_that_a_bug_has_changed_a_check() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_view_says_that_a_vote_was_lost_with_a_disk() {
     let script = "raft; timeout n1; deliver n1>n3; kill n3; wipe n3; restart n3; timeout n2; deliver n2>n3";
     assert!(!answers(&run(script)).contains("no other vote"));
@@ -144,6 +145,7 @@ fn a_leader_steps_down_before_it_replaces_its_entry() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_crash_in_which_a_bug_acts_is_not_told_as_a_restart() {
     let mut crashes = 0;
     for (protocol, bug) in bugs() {

@@ -359,6 +359,7 @@ fn ended(text: &str, place: &str, (done, took): (Output, Duration), lines: usize
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_program_stays_within_memory_and_exits_properly() {
     let (folder, mut wrong) = (tempfile::tempdir().unwrap(), Vec::new());
     for text in sample(all(), 16).thin(2) {

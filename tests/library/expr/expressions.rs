@@ -204,6 +204,7 @@ fn a_remainder_is_the_same_for_integers_and_fractions() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn results_agree_with_minijinja() {
     let facts = facts("raft");
     let (context, mut env) = (Value::from(context(&facts)), Environment::new());

@@ -250,11 +250,13 @@ fn check_random_runs(protocol: &str, expected: &[Claim]) {
 const ALL_CLAIMS: [Claim; 3] = [Claim::Committed, Claim::MayCommit, Claim::NeverCommits];
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_fates_of_raft_writes_come_true() {
     check_random_runs("raft", &ALL_CLAIMS);
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_fates_of_paxos_proposals_come_true() {
     check_random_runs("paxos", &ALL_CLAIMS);
 }

@@ -90,6 +90,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: by_tier(4, 64), failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
     fn every_suggested_command_is_accepted(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
         let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         wander(&mut session, &moves);
@@ -100,6 +101,7 @@ proptest! {
     }
 
     #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
     fn every_event_that_is_possible_is_offered(moves in vec(any::<u16>(), 0..MOVES), raft in any::<bool>()) {
         let mut session = session(if raft { "raft" } else { "paxos" }, &[("nodes", "3")]);
         wander(&mut session, &moves);

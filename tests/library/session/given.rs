@@ -154,6 +154,7 @@ fn assert_verdict(accepted: &[Proposal], promised: &[u8], is_plain: bool, can_oc
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn paxos_verdicts_agree_with_all_interleavings() {
     let ballots = by_tier(2, 4);
     let (reachable, mut counts) = (reachable(3, usize::from(ballots)), [0; 2]);
@@ -179,6 +180,7 @@ fn paxos_verdicts_agree_with_all_interleavings() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn paxos_verdicts_agree_with_the_reachable_proposals_of_larger_clusters() {
     for (nodes, ballots, step) in
         by_tier(&[(3, 4, 1)][..], &[(1, 3, 1), (2, 4, 1), (3, 6, 1), (4, 5, 13), (5, 4, 37)])

@@ -193,6 +193,7 @@ fn a_query_without_known_words_finds_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_lesson_is_found_by_its_title_and_its_questions_in_both_languages() {
     let subjects: toml::Table = include_str!("../../../assets/curriculum/index.toml").parse().unwrap();
     assert_eq!(subjects.len(), library().len());
@@ -218,6 +219,7 @@ fn the_pages_of_a_lesson_are_searched_without_their_markup() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn most_questions_in_everyday_words_have_a_fitting_lesson_among_the_first_three() {
     let lines = include_str!("../../fixtures/search-questions.txt").lines();
     let mut cases: Vec<(&str, &str)> = lines.filter_map(|line| line.split_once(" | ")).collect();
@@ -230,6 +232,7 @@ fn most_questions_in_everyday_words_have_a_fitting_lesson_among_the_first_three(
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_command_line_finds_lessons_and_says_what_is_absent() {
     let folder = tempfile::tempdir().unwrap();
     let find = |words: &[&str]| {

@@ -15,6 +15,7 @@ fn problems(lesson: &str) -> Vec<LessonProblem> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_typo_in_any_expression_is_the_only_error() {
     let mut typos = 0;
     for lesson in [BASE, MISSION] {

@@ -124,6 +124,7 @@ fn with_text(text: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_valid_lesson_stays_within_the_limits() {
     let folder = tempfile::tempdir().unwrap();
     std::fs::write(folder.path().join("a.toml"), BASE).unwrap();

@@ -330,6 +330,7 @@ fn the_screen_of_simple_replication_is_true() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_hints_that_guide_a_newcomer_do_what_they_say() {
     let partitioned = ["timeout n1", "settle", "isolate n1"];
     let mut results = Results::default();

@@ -123,6 +123,7 @@ fn no_title_is_cut_off() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lesson_returns_to_the_list_that_it_was_opened_from() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     open(&mut state, &["more", "short", "lesson"]);

@@ -355,6 +355,7 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn proposing_the_other_reported_value_is_not_said_to_change_nothing() {
     let mut pool =
         synod::teaching::practice::Pool::new(1, vec![synod::teaching::practice::rule("adopts").unwrap()]);

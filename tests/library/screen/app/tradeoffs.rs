@@ -267,6 +267,7 @@ fn taps_move_the_cursor_change_the_experiment_and_open_the_lab() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn random_keys_at_random_sizes_cause_no_panic() {
     let keys: Vec<&str> = "← → pgup pgdn ↑ ↓ k r x d o u 1 2 3 4 9 space space L ?".split(' ').collect();
     in_parallel(0..by_tier(1, 10), |seed| {

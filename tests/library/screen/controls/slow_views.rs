@@ -42,6 +42,7 @@ fn a_key_stops_the_search_of_a_view_which_otherwise_prints_the_same_as_a_script(
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_past_leaders_do_not_depend_on_where_they_were_shown_before() {
     let commands = [
         "timeout n1",

@@ -113,6 +113,7 @@ fn assert_selection_is_named(state: &mut State) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_selected_message_is_named_at_every_size() {
     let mut state = open("quorum", "witness");
     assert!(after(&mut state, "↓").contains("selected: n5 → n2"));

@@ -48,6 +48,7 @@ fn the_first_exercise_numbers_no_command_because_its_cards_leave_one_out() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_vote_is_explained_without_logs_before_they_are_shown() {
     let (seen, _) = play("kill-a-leader", "successor", "3 k 5 t space space", Language::En);
     assert!(seen.contains("not yet voted") && !seen.contains("up-to-date"), "{seen}");

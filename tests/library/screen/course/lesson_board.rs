@@ -160,6 +160,7 @@ fn paxos_lessons_show_phases_and_ballots() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_phone_stacks_two_runs_and_keeps_their_balances() {
     // The run with the bug gets the correct one as its twin.
     let file = include_str!("../../../../lessons/raft/raft-figure-8.toml")

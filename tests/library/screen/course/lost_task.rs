@@ -331,6 +331,7 @@ fn a_detour_that_the_author_did_not_foresee_still_has_a_way() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1 t space*6 2 r t space*10 t space space");
@@ -338,6 +339,7 @@ fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_exam_question_keeps_the_learners_own_run() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1 t space*6 2 r t space*10 t space space");

@@ -52,6 +52,7 @@ fn a_missed_goal_says_why_and_can_be_reached_after_one_undo() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_write_counts_only_if_it_is_sent_after_the_fault() {
     let mut app = open("both-sides", Language::En);
     assert_shows(&mut app, "c enter → x enter →*5", "Goal 2/4");
@@ -157,6 +158,7 @@ pub fn reopen(folder: &Path, id: &str, task: &str) -> App {
 const ONE_ENDING: &str = "You have reached one ending. Press R";
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mission_that_is_reopened_after_one_ending_reports_no_miss() {
     for (id, task) in [("paxos-adopt", "half-accepted"), ("raft-figure-8", "mid-write")].thin(2) {
         let folder = tempfile::tempdir().unwrap();

@@ -340,6 +340,7 @@ fn click_on_nothing(app: &mut App) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     let mut app = open("half-accepted", Language::En);
     let start = lab(&app).facts.step;

@@ -221,6 +221,7 @@ fn without_winning_moves_the_replay_is_the_authors() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_mission_from_the_home_screen_has_its_own_title_resumes_and_ends_with_its_replay() {
     let mut app = App(home(Language::En));
     app.reduced_motion = true;

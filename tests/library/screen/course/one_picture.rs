@@ -130,6 +130,7 @@ fn a_long_question_takes_no_part_from_the_picture() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_violation_is_named_and_nothing_in_it_is_green() {
     for (id, task, parts) in [
         (
@@ -168,6 +169,7 @@ fn the_smallest_cards_keep_their_balances() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_question_does_not_name_the_bug() {
     assert_shows(&mut unfocused_at("paxos-adopt", "own-value", Page::Text), &["1 injected bug\n"]);
 }
@@ -201,6 +203,7 @@ fn a_denied_vote_is_shown_with_both_logs() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_overlap_below_a_table_names_its_nodes() {
     let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Animation(0)), (80, 24)).join("\n");
     assert!(seen.contains("ballot 1.n5: n2 and n3 are in both majorities") && !seen.contains('◂'), "{seen}");
@@ -229,6 +232,7 @@ fn an_induction_is_one_key_behind_its_idea() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_rejections_and_promises_of_a_text_are_shown() {
     assert_shows(
         &mut at("paxos-duel", "nearly", Page::Animation(1)),

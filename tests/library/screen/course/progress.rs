@@ -204,6 +204,7 @@ fn answer(state: &mut State, is_right: bool) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn missed_questions_are_asked_again_until_they_are_corrected() {
     let mut state = score_page(Language::En);
     let (questions, guesses) = (5, 5);

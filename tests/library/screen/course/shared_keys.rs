@@ -84,6 +84,7 @@ fn no_key_of_the_lab_is_ignored_in_a_mission_or_on_its_page() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_phase_is_the_same_as_its_deliveries_one_by_one() {
     let script = |keys: &str| {
         let state = election(&format!("{CAMPAIGN} {keys}"));
@@ -158,6 +159,7 @@ fn the_enter_that_the_lab_needs_after_a_key_delivers_nothing() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn space_continues_after_solved_everywhere() {
     let mission = &missions()[0];
     let solved_mission = |keys: &str| {

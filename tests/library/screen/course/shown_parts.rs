@@ -187,12 +187,14 @@ fn faults_of(id: &str, size: (u16, u16)) -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_page_shows_what_it_asks_for() {
     let faults = in_parallel(sample(library(), 30), |card| faults_of(&card.id, NORMAL)).concat();
     assert!(faults.is_empty(), "{} pages:\n{}", faults.len(), faults.join("\n"));
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn parts_that_a_tiny_screen_lacks_are_noticed() {
     assert!(!faults_of("raft-replicate", (40, 12)).is_empty());
 }

@@ -112,6 +112,7 @@ fn an_own_lesson_keeps_all_its_hints() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_hint_of_an_own_lesson_names_the_start_while_the_run_is_past_it() {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
@@ -139,6 +140,7 @@ fn a_later_hint_goes_when_its_move_is_made_and_returns_at_the_start() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lost_exercise_has_no_move_and_says_for_which_position_a_later_hint_is_written() {
     let mut app = open("one-server/you-decide", Language::En);
     let later = written_hints(&app).remove(1);

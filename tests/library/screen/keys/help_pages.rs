@@ -108,6 +108,7 @@ fn check_helps(heights: &[u16], widths: &[u16], step: usize) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_help_of_the_home_screen_and_the_lab_breaks_between_sections() {
     check_helps(&[14, 24], &[180, 120], 6);
 }

@@ -174,6 +174,7 @@ fn visited_rows(state: &mut State) -> Option<Vec<u16>> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_arrows_visit_the_rows_from_top_to_bottom() {
     let mut duel = after("@paxos-duel/duel space → → 3 c enter", Language::En);
     assert!(visited_rows(&mut duel).unwrap().is_sorted());

@@ -285,6 +285,7 @@ fn a_broadcast_that_is_lost_at_a_partition_fits_in_one_row() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn both_halves_keep_their_logs_at_120x30_however_many_requests_there_are() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader>"));
     for _ in 0..8 {
@@ -395,6 +396,7 @@ fn heavy_a_long_comparison_goes_on_if_it_is_healthy_or_only_twenty_requests_wait
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_playing_client_stops_while_three_writes_wait() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> 2 k 3 k 4 k +*4 p"));
     pass_quarters(&mut app, 24);

@@ -125,6 +125,7 @@ fn raft_does_not_replicate_a_write_whose_proposer_crashed_before_it_could_propos
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_lost_acknowledgments_a_crash_finds_both_sides_waiting_or_both_confirmed() {
     let mut seen = Vec::new();
     for steps in (0..12).step_by(by_size(11, 1)) {
@@ -151,6 +152,7 @@ fn random_loss_leaves_a_write_with_the_same_followers() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_deposed_leaders_higher_commit_index_does_not_leave_multi_paxos_waiting() {
     repair_all(153);
 }
@@ -182,6 +184,7 @@ fn denied_votes_have_a_row_for_as_long_as_runs_are_compared() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lost_write_is_named_only_in_the_list_of_requests() {
     let keys = format!("{START} x [in the minority] c enter →*12 c enter →*4 x [Heal] →*12");
     let screen = screen(&mut home_lab("raft", &keys), (120, 30));
@@ -189,6 +192,7 @@ fn a_lost_write_is_named_only_in_the_list_of_requests() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn replies_to_a_leader_that_is_about_to_be_deposed_arrive_in_the_same_order() {
     let faults = "5 k →*3 2 c enter →*3 1 k →*2 4 c enter →*3 `:isolate n3` enter →*4 3 c enter →*2";
     let mut app = home_lab("raft", "");

@@ -386,6 +386,7 @@ fn play(app: &mut App) -> (u64, usize) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn messages_glide_during_playback_unless_motion_is_off() {
     let mut app = led(&["request n1 a"]);
     let (_, frames) = play(&mut app);

@@ -183,6 +183,7 @@ fn matches_snapshots() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_long_log_looks_the_same_after_single_steps_as_when_it_is_opened_there() {
     let mut lines = vec!["cluster raft nodes=3", "fire n1 election", "settle"];
     lines.extend(["request n1 a", "settle"].repeat(140));

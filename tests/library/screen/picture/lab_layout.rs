@@ -167,6 +167,7 @@ fn a_hint_explains_how_to_select_another_node() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_deletion_is_reported_with_the_entry_that_replaces_it() {
     let mut app = typed(&["cluster nodes=5", "given n1 1,2; n2 1,2; n3 1,2; n4 1; n5 1,3"]);
     press(&mut app, "5 t t");

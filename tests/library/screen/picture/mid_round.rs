@@ -228,6 +228,7 @@ fn an_action_of_the_user_makes_rejections_worth_a_stop_again() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_replay_stops_at_every_rejection() {
     let mut app = after(&format!("{EIGHT_BEHIND} →*5"), NARROW);
     let end = lab(&app).facts.step;
@@ -237,6 +238,7 @@ fn a_replay_stops_at_every_rejection() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn playback_stops_at_every_rejection() {
     let mut app = after(&format!("{EIGHT_BEHIND} f `automatic writes off` enter →*4 p"), NARROW);
     let mut seen = std::collections::BTreeSet::new();

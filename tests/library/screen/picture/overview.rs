@@ -218,6 +218,7 @@ fn check_configurations(overview: &Overview, facts: &Facts) -> usize {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn tracker_and_table_follow_membership_changes() {
     let mut joint_counts = 0;
     for seed in 0..by_tier(4, 200) {

@@ -30,6 +30,7 @@ fn check(protocol: &'static str, runs: &[&str]) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn kills_and_rivals_in_raft_are_told_consistently() {
     check(
         "raft",
@@ -47,6 +48,7 @@ fn kills_and_rivals_in_raft_are_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn kills_and_rivals_in_paxos_are_told_consistently() {
     check(
         "paxos",
@@ -69,6 +71,7 @@ fn heartbeats_and_denied_votes_that_a_phase_passes_over_are_accounted_for() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_new_leader_has_not_marked_the_committed_entries_of_the_old_one() {
     check_free_play("raft", "--nodes 5 --seed 4", NARROW, "W,c,→,k,→,→,→,→");
 }
@@ -88,6 +91,7 @@ fn check_free_play(protocol: &str, flags: &str, size: (u16, u16), run: &str) {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_bar_does_not_hang_from_a_ballot_between_its_two() {
     let run = "1 k,→,→,→,→,→,→,r,5 c,→,→,3 k,→,→,→,→,r,2 k,4 k,r,c,→,→";
     check_free_play("paxos", "--nodes 5 --option acceptors=3", (120, 36), run);
@@ -99,6 +103,7 @@ fn two_candidates_without_other_voters_have_no_split_vote() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_denied_vote_keeps_its_election_in_the_tracker() {
     let flags = "--nodes 3 --seed 848 --option prevote=on --option check_quorum=on";
     let run = "space,→,→,space,→,→,→,→,→,→,→,→,c,c,c,1 k,k,→,→,→,1 r,→,→,→,3 t,→,→,1 k,k";
@@ -106,17 +111,20 @@ fn a_denied_vote_keeps_its_election_in_the_tracker() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_notice_adds_that_a_voter_who_refused_is_down() {
     let run = "→,→,space,→,→,space,→,c,3 t,1 c,→,space,2 k,1 k,→";
     check_free_play("raft", "--nodes 3 --seed 644 --option members=3", (120, 30), run);
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_late_ack_is_not_a_confirmation_of_the_newest_write() {
     check_free_play("passive", "--nodes 6 --seed 531", NARROW, "→,→,→,→,→,c,5 k,2 c,→,5 r,space,4 c,→");
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_result_about_many_senders_is_whole() {
     check_free_play("raft", "--nodes 6 --seed 199", (120, 30), "→,space,5 k,5 r,4 c,→,→,→,→");
 }
@@ -133,6 +141,7 @@ fn seven_nodes_with_several_requests_are_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_notice_names_every_node_that_is_cut_off() {
     check_free_play("passive", "--nodes 3", (120, 30), "c,c,space,x,→,c,→");
     check_free_play("two-phase-commit", "--nodes 6 --seed 154", NARROW, "→,→,→,6 c,→,x 1,→,→");
@@ -144,6 +153,7 @@ fn a_notice_tells_of_all_missed_commands_and_promises_no_repair() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_message_to_a_dead_node_is_lost_at_the_wall() {
     check_free_play("raft", "--nodes 3", NARROW, "W,c,space,x,c,→,3 t,→,→,c,1 k,→,→");
 }
@@ -154,6 +164,7 @@ fn a_preempted_ballot_is_preempted_in_the_tracker_too() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn trackers_follow_refusals_and_open_rounds() {
     check_small("two-phase-commit", &[], "→,→,→,→,c,→,1 k,→");
     check_small("raft", &[("option", "prevote=on")], "→,→,→,→,→,→,1 t,→,→");
@@ -162,12 +173,14 @@ fn trackers_follow_refusals_and_open_rounds() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn trackers_wait_for_decides_and_name_every_repair() {
     check("paxos", &["→,→,→,→,→,→,c,→,→,→,→"]);
     check("raft", &["W,→,→,→,c,space,k,k,4 t,→,→,→"]);
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_status_line_the_wall_and_the_bands_agree_with_the_cards() {
     check_small("passive", &[], "→,→,→,x 2,3 c,→,1 k,→,3 k,→,→");
     let paxos = |size| User::after(Setting { size, ..Setting::large("paxos") }, &[]);
@@ -193,6 +206,7 @@ fn dueling_proposers_and_a_split_vote_are_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn playback_with_a_kill_is_told_consistently() {
     for protocol in super::HOME_LABS.thin(2) {
         let mut user = User::after(Setting::large(protocol), &["→ p".into()]);
@@ -207,6 +221,7 @@ fn playback_with_a_kill_is_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_kill_in_a_mission_is_told_consistently() {
     let mut findings = Findings::default();
     for mission in sample(synod::tui::home::missions(), 3).thin(3) {
@@ -257,16 +272,19 @@ fn rare_pairs_of_faults_are_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_denial_that_is_drawn_for_the_words_overtakes_an_earlier_grant() {
     check("raft", &["W,→,→,→,k,→,→,→,→,5 k,5 r,→,→,→"]);
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_result_counts_a_list_of_nodes_that_includes_its_subject() {
     check_free_play("paxos", "--nodes 6 --seed 195", (120, 30), "x 1,→,c,6 c,→,→,→,4 k,k,→");
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn primaries_that_step_down_together_share_a_sentence_and_a_result() {
     let run = "→,→,c,→,x 1,5 k,5 r,→,1 c,→,3 c,→,→,→,→,space,space,→,x,3 c,→,→,→,→,x,→";
     check_free_play("passive", "--nodes 7 --seed 84 --option ack=majority", NARROW, run);
@@ -309,6 +327,7 @@ pub fn rare_screens() -> Findings {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_stale_leaders_slots_and_extra_entries_are_told_consistently() {
     let findings = rare_screens();
     findings.assert_none("rare screens");
@@ -316,6 +335,7 @@ fn a_stale_leaders_slots_and_extra_entries_are_told_consistently() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_aborted_client_does_not_stay_under_the_commit_of_another() {
     check_free_play(
         "two-phase-commit",
@@ -331,6 +351,7 @@ fn a_notice_names_every_replica_with_a_gap() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_late_acceptance_is_drawn_for_the_words_below_the_decide_that_passed_its_tail() {
     check("paxos", &["→,→,→,→,→,→,1 k,1 r,c,5 k,k,5 r,c,→,→,→,space,space,↓ d,→"]);
 }
@@ -342,6 +363,7 @@ fn a_notice_adds_a_refusal_by_the_rival_that_the_words_only_mention() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_count_of_acceptances_comes_with_the_rejection_that_was_ignored() {
     let run = "→,x 2,4 c,→,→,→,c,2 k,space,x enter,→,→,space,5 k,→";
     check_free_play("multi-paxos", "--nodes 5 --seed 619", NARROW, run);

@@ -52,6 +52,7 @@ fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_step_has_its_caption_and_none_is_passed_over() {
     for (script, key) in [(DUEL, "→"), (DUEL, "space"), (BRANCHES, "→")].thin(3) {
         assert_eq!(lecture(&mut open(script), script, key), captions(script));
@@ -59,6 +60,7 @@ fn every_step_has_its_caption_and_none_is_passed_over() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_lab_confirms_given_logs_and_captions_the_run_that_leads_to_them() {
     let mut app = home_lab("raft", "`:given n1 2,3; n2 2` enter");
     assert!(screen_prose(&mut app, (80, 24)).contains("These logs can occur."));
@@ -74,6 +76,7 @@ fn the_lab_confirms_given_logs_and_captions_the_run_that_leads_to_them() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
     let mut app = open(DUEL);
     press(&mut app, "f enter → → k");
@@ -82,6 +85,7 @@ fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_reload_keeps_the_captions() {
     let mut app = open(BRANCHES);
     let link = address::of(&app);

@@ -52,6 +52,7 @@ fn a_key_during_playback_gets_its_two_seconds() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn automatic_writes_do_not_keep_timers_from_firing() {
     let mut app = home_lab("raft", "<elect-leader> → `:isolate n5` enter p");
     headline_times(&mut app, 120);
@@ -68,6 +69,7 @@ fn idle_heartbeats_play_on_under_the_last_headline() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_a_key_the_headline_is_about_that_key() {
     for protocol in ["raft", "passive"].thin(2) {
         let mut app = home_lab(protocol, "→*4 5 k");

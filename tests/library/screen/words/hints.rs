@@ -164,6 +164,7 @@ fn each_hint_appears_at_its_moment_and_its_key_does_what_it_says() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn hints_keep_their_promises_after_random_keys() {
     const KEYS: [&str; 16] =
         ["→", "→", "→", "→", "→ →", "space", "←", "k", "r", "c enter", "x enter", "1", "2", "3", "d", "t"];

@@ -69,11 +69,13 @@ fn tour(protocol: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn raft_writes_on_both_sides_of_a_partition() {
     assert_eq!(tour("raft"), "request kill request restart partition request request heal b");
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn multi_paxos_loses_its_leader_and_is_partitioned() {
     assert_eq!(tour("multi-paxos"), "request kill request restart partition request heal b");
 }
@@ -88,6 +90,7 @@ fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
     for protocol in ["raft", "paxos"].thin(2) {
         let mut app = home_lab(protocol, "");
@@ -111,6 +114,7 @@ fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn primary_backup_loses_its_primary_and_is_partitioned() {
     assert_eq!(tour("passive"), "request kill request restart partition request heal N");
 }

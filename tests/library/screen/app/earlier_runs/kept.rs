@@ -299,6 +299,7 @@ fn a_typed_cluster_command_may_end_with_a_full_stop() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_state_folder_of_version_0_16_opens_whole_and_keeps_its_order() {
     let fixture = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/v0.16.0");
     let stored = |name: &str| fs::read_to_string(fixture.join(name)).unwrap();

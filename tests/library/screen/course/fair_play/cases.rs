@@ -66,6 +66,7 @@ fn keys_and_hints_work_beside_cut_links() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_timeout_that_names_a_leader_needs_no_typing_and_loses_nothing() {
     for keys in ["t", "t t"].thin(2) {
         assert!(!finish("broken-random-leader/prevent", keys).outcome.has_lost, "{keys}");

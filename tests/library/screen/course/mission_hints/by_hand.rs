@@ -239,6 +239,7 @@ fn from_the_start_the_offers_have_the_faults_requests_and_timeouts_of_the_soluti
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_offer_is_for_the_goal_on_the_screen_or_says_that_it_is_not() {
     // The shortest end of the solution elects n2 at once, which loses the $50 unless its copy arrives first.
     for (keys, goal, is_for_other_ending) in [
