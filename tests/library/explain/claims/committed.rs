@@ -11,10 +11,18 @@ pub fn is_committed<'a>(
     states: impl Iterator<Item = &'a NodeFacts>,
     now: &Facts,
 ) -> bool {
-    if raft_record(&now.safety).longest_applied.common_prefix_len(log) >= index {
-        return true;
-    }
+    let is_applied = raft_record(&now.safety).longest_applied.common_prefix_len(log) >= index;
+    is_applied || has_reached_majority(log, index, states, now)
+}
 
+/// Whether a log's entry, or a later one, has reached a majority within its own term. With a bug, a node may apply an
+/// entry that has not.
+pub fn has_reached_majority<'a>(
+    log: &Log,
+    index: u64,
+    states: impl Iterator<Item = &'a NodeFacts>,
+    now: &Facts,
+) -> bool {
     let mut copies: Vec<&NodeFacts> = Vec::new();
     for node in states {
         let own = node.log().unwrap();

@@ -185,6 +185,7 @@ fn holds(claim: Claim<'_>) -> Option<bool> {
         ["rule", "raft", "back-up", "outdated"] => Some(
             claim.each_step(|_, before, _| has_confirmed(before, claim.node("from"), claim.number("match"))),
         ),
+        ["undrawn", end] => Some(undrawn_holds(claim, end == "lost")),
         ["rule", _, _, "late"] => Some(series::is_late(claim)),
         ["rule", "raft", rule, part] => raft::holds(claim, rule, part).or_else(|| usual(claim, rule, part)),
         ["rule", "paxos" | "multi-paxos", rule, part] => {
@@ -427,6 +428,19 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     })
 }
 
+/// Whether the steps have lost or delivered as many messages of the named senders as the text counts.
+fn undrawn_holds(claim: Claim<'_>, is_lost: bool) -> bool {
+    let has_ended = |step: &&Arc<Step>| match step.event {
+        Event::Drop(_) => is_lost,
+        Event::Deliver(_) => !is_lost,
+        _ => false,
+    };
+    let messages = claim.steps().iter().filter(has_ended).filter_map(|step| step.message.as_deref());
+    let senders: Vec<NodeId> =
+        messages.map(AnyEnvelope::from).filter(|from| claim.nodes("from").contains(*from)).collect();
+    claim.each("from", |node| senders.contains(&node)) && senders.len() as u64 >= claim.number("count")
+}
+
 /// What an explanation leaves out, although it is the news of its steps.
 fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
     let steps = &trace.steps[shown.from..shown.to];
@@ -434,9 +448,11 @@ fn omission(trace: &Trace, shown: &Shown) -> Option<&'static str> {
         let mut sentences = shown.texts.iter().map(|text| Language::En.catalog().format(text));
         sentences.any(|sentence| words.iter().any(|word| sentence.contains(word)))
     };
-    let is_full = shown.texts.len() == 3;
+    // The messages that have no row are named after the explanation.
+    let count = shown.texts.iter().filter(|text| !text.key.starts_with("undrawn.")).count();
+    let is_full = count == 3;
 
-    if shown.texts.is_empty() || shown.texts.len() > 3 {
+    if !(1..=3).contains(&count) {
         return Some("one to three sentences");
     }
     if is_out_of_order(trace, shown) {

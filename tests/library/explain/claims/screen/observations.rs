@@ -2,6 +2,7 @@
 
 use super::raw::{accepted, field, is_majority, last_index, part};
 use super::{Check, Claim};
+use crate::explain::claims::committed::has_reached_majority;
 use crate::screen::course::true_labels::fate_of_promise;
 use synod::model::overview::{Grid, Observation};
 use synod::model::{AnyEnvelope, Datum, Log, NodeFacts, NodeSet, Request, UiText, labels};
@@ -66,7 +67,17 @@ fn entry(name: &str) -> Option<Check> {
             !is_committed(claim)
                 && claim.now().nodes.iter().any(|node| is_majority(node, claim.now(), has_entry))
         },
-        "marked-early" => |claim| is_marked(claim) && !is_committed(claim),
+        "marked-early" => |claim| {
+            let is_replicated = |node: &NodeFacts| {
+                has_reached_majority(
+                    &node.log().unwrap(),
+                    claim.number("index"),
+                    claim.raw.node_states(),
+                    claim.now(),
+                )
+            };
+            is_marked(claim) && claim.each(|node| !is_replicated(node))
+        },
         "marked-rival" => |claim| {
             let index = claim.number("index");
             let is_rival = |log: &Log| claim.each(|node| node.log().unwrap().common_prefix_len(log) < index);
