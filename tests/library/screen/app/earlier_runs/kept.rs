@@ -95,6 +95,14 @@ fn lengths(folder: &Path) -> BTreeMap<PathBuf, u64> {
     journals.map(|path| (path.clone(), path.metadata().unwrap().len())).collect()
 }
 
+/// Whether a script is an earlier state of a session's current run: it opens at that run, and the session has its marks.
+fn is_continued_by(script: &str, session: &Session) -> bool {
+    let current = session.script();
+    let mut marks = script.lines().filter(|line| line.starts_with("slow n1"));
+    marks.all(|mark| current.lines().any(|line| line == mark))
+        && Session::from_script(script).unwrap().0.run_name() == session.run_name()
+}
+
 /// Makes or resumes a run, changes it and leaves it. Returns its script, and updates the scripts that must be listed.
 fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<String>) -> String {
     // The listed run that a new journal continues, if any. The one that is still open goes on in its own journal.
@@ -123,6 +131,8 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<St
     press_without_frames(app, keys);
     let has_begun_run = lab(app).session.run_generation() > starts && !keys.contains("switch");
     if lab(app).session.run_name() != earlier_run {
+        // A run to which the user returns is listed as it is afterward.
+        to_list.retain(|left| !is_continued_by(left, &lab(app).session));
         to_list.push(earlier_script);
     } else {
         to_list.extend(resumed.filter(|_| has_begun_run));

@@ -100,7 +100,9 @@ fn reload_on_every_page(id: &str) {
 
         let [before, after] = [&tab, &opened].map(|state| {
             let runner = &state.screens.lesson().unwrap().runner;
-            (runner.position(), runner.chosen(), runner.facts().step)
+            // While the lab is open, it has the learner's run.
+            let step = state.screens.lab().map_or_else(|| runner.facts().step, |lab| lab.facts.step);
+            (runner.position(), runner.chosen(), state.screens.lab().is_some(), step)
         });
         assert_eq!(after, before, "{id}");
         is_last(&tab)
