@@ -22,3 +22,4 @@ jobs:
       - run: rustup toolchain install stable --profile minimal && rustup default stable
       - run: cargo check --locked --all-targets
       - run: cargo test --no-fail-fast
+        env: { SYNOD_TEST_ALL_CASES: 1 }

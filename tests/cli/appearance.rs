@@ -84,6 +84,7 @@ fn no_color_leaves_no_colour_anywhere() {
 const WORDS: [char; 2] = ['中', '文'];
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn ascii_mode_shows_only_ascii() {
     let state = folder();
     let mut found = Vec::new();

@@ -205,6 +205,7 @@ fn short_run(beginning: &[&str]) -> Run {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn runs_from_given_states_are_undecided_together() {
     let runs = BEGINNINGS.map(short_run);
     for [first, second] in [[0, 2], [2, 0], [2, 2], [3, 4], [4, 3]] {

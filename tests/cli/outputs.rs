@@ -124,6 +124,7 @@ fn marked_output_is_replaced_only_by_its_own_kind() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_page_of_any_name_can_be_written_again() {
     let line = "page in.synod --output";
     let page = output_of(line);
@@ -145,6 +146,7 @@ fn a_script_or_a_diagram_that_the_user_has_edited_is_kept() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_key_is_replaced_only_by_the_key_of_the_same_exam() {
     let key = output_of("practice --sheet 1 electable --seed 2 --key");
     for (line, _) in OUTPUTS.thin(3) {

@@ -142,6 +142,7 @@ fn under_another_title_only_the_results_of_unchanged_tasks_count() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_new_question_under_a_new_title_gets_its_own_first_answer() {
     let place = after_every_task();
     place.write(

@@ -114,6 +114,7 @@ fn every_exercise_and_mission_marks_the_learners_turn() {
 }
 
 #[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_footer_never_offers_to_restart_a_node_that_must_stay_down() {
     let id = "raft-election-restriction";
     let task = synod::teaching::lesson::lesson(id).unwrap().task("anyway").unwrap();
