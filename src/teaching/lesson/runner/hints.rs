@@ -109,7 +109,7 @@ impl Runner {
 
         // A hint that no longer fits gives way to the last one that does.
         let shown = self.fitting_exercise_hints().into_iter().take(self.progress().shown_hints);
-        let (index, hint) = shown.enumerate().last()?;
+        let (index, hint) = shown.enumerate().next_back()?;
         Some(match self.preface_key(index) {
             Some(key) => self.with_preface(key, hint),
             None => hint,
