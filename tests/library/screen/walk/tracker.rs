@@ -317,7 +317,7 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
 }
 
 /// A request that has only just been sent or answered is news, and may stand there instead. So may an older one that
-/// still waits.
+/// has no answer either.
 fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     let facts = &frame.lab.facts;
     let round = frame.lab.tracked_round().filter(|round| is_open(round))?;
@@ -339,7 +339,9 @@ fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     at_node.next().filter(is_unchanged)?;
     let (number, _) = at_node.find(|(_, request)| request.ticket.index > 0 && is_tracked(request))?;
     let (shown, _) = frame.lab.client_at(node, frame.app.catalog())?;
-    let is_ahead_in_queue = shown <= number && facts.clients.get(shown - 1).is_some_and(is_waiting);
+    let has_no_answer =
+        |request: &Request| matches!(request.status, RequestStatus::Pending | RequestStatus::Unknown);
+    let is_ahead_in_queue = shown <= number && facts.clients.get(shown - 1).is_some_and(has_no_answer);
     Some(shown == number + 1 || is_ahead_in_queue)
 }
 
