@@ -36,8 +36,10 @@ pub(in crate::tui::lab) struct Needs {
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
     pub violation: u16,
-    /// Whether the explanation comes with a caption, or names messages that the trail lacks.
-    pub has_long_explanation: bool,
+    /// Whether the explanation comes with a caption.
+    pub has_caption: bool,
+    /// Whether it needs another row to name the messages that the trail lacks.
+    pub has_crowded_explanation: bool,
     /// Whether the notice needs a second row of its own.
     pub has_long_notice: bool,
     pub story: Option<StoryNeeds>,
@@ -206,14 +208,18 @@ impl Heights {
         let below_tracker = below_tracker.map(|rows| free.take(rows));
         let lacking = needs.lanes.saturating_sub(messages).min(below_tracker.unwrap_or(0));
         messages += free.take(if panes.has_timeline() { lacking } else { 0 });
-        rows.explanation += free.take(u16::from(needs.has_long_explanation || screen.height >= TALL_SCREEN));
+        let keeps_third_row = needs.has_caption || screen.height >= TALL_SCREEN;
+        let borrows_third_row = needs.has_crowded_explanation && !keeps_third_row;
+        rows.explanation += free.take(u16::from(keeps_third_row || borrows_third_row));
         rows.lengthen_timeline(&mut free, screen, panes);
         rows.table += free.take_keeping(table.wanted - table.least, AMPLE_LANE_ROWS);
         messages += free.take(needs.lanes.max(USUAL_LANE_ROWS) - messages);
 
-        // A second tracker takes the blank row above the clients. The other blank row is above the words.
+        // A second tracker takes the blank row above the clients. The other blank row is above the words, unless they have
+        // borrowed it.
         let below_tracker = below_tracker.unwrap_or_else(|| free.take(1));
-        let above_words = free.take(u16::from(has_bare_table && !needs.has_observations));
+        let above_words =
+            free.take(u16::from(has_bare_table && !needs.has_observations && !borrows_third_row));
         rows.table += above_words;
         if needs.trackers > 1 {
             rows.tracker += below_tracker;

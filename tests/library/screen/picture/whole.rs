@@ -13,6 +13,7 @@ use synod::session::describe;
 use synod::tui::lab::Notice;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::widgets::paint::below;
 
 /// A write that all nodes know to be committed.
 const WRITE: &str = "<commit-write> `:run 80ms` enter `:settle` enter";
@@ -125,6 +126,12 @@ impl Audit {
         let borrowed = u16::from(is_stalled && layout.hint.height == 2);
         let explanation = Rect { y: layout.explanation.y + borrowed, ..layout.explanation };
         let hint = Rect { y: layout.hint.y + borrowed, height: layout.hint.height - borrowed, ..layout.hint };
+
+        // So do words that name messages which the trail lacks, if they need it.
+        let names_messages = lab(app).explanation_texts().iter().any(|text| text.key.starts_with("undrawn."));
+        let usual = self.last.as_ref().map_or(explanation, |earlier| earlier.words[0]);
+        let has_borrowed = names_messages && explanation.height == usual.height + 1;
+        let explanation = if has_borrowed { below(explanation, 1) } else { explanation };
 
         // Cards and logs may give up a blank row. Otherwise only a violation or the first entry moves anything,
         // except that the table of ballots grows upward.

@@ -51,9 +51,16 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Co
 
 /// The rows that the whole explanation takes, even while it waits for its messages.
 pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
-    let explanation = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none());
-    let spans = explanation.map_or_else(|| sentences(cx), |explanation| styled(explanation, None, cx));
+    let spans = match cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none()) {
+        Some(explanation) => [styled(explanation, None, cx), undrawn_messages(cx)].concat(),
+        None => sentences(cx),
+    };
     caption_lines(cx, columns).len() + wrap_styled(&spans.concat(), columns).len()
+}
+
+/// Whether the explanation has to name messages that the trail lacks, and these rows are too few for that.
+pub(crate) fn is_crowded(columns: usize, rows: u16, cx: Context<'_>) -> bool {
+    !cx.lab.cache.trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
 }
 
 /// The caption that a script gives the step. It gets its rows before the explanation does.
@@ -62,13 +69,18 @@ fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
     caption.lines().flat_map(|line| wrap_styled(&[(line.to_string(), cx.theme.accent)], columns)).collect()
 }
 
-/// Wraps the explanation. If it does not fit, the sent messages are left out, and then its least important sentence.
-/// If even the outcome would be cut off, its short form stands alone.
+/// Wraps the explanation. If it does not fit, the sent messages are left out, then its least important sentence, and
+/// then instead the messages that the trail lacks. If even the outcome would be cut off, its short form stands alone.
 fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
     let mut lines = wrap_styled(&sentences(cx).concat(), columns);
     let Some(explanation) = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none()) else {
         return lines;
+    };
+
+    let undrawn = undrawn_messages(cx);
+    let wrapped = |explanation: &Explanation, omitted: Option<usize>, ending: &[Spans]| {
+        wrap_styled(&[styled(explanation, omitted, cx).concat(), ending.concat()].concat(), columns)
     };
 
     let mut explanation = Cow::Borrowed(explanation);
@@ -78,12 +90,14 @@ fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Span
     {
         explanation.to_mut().sentences.pop();
         explanation.to_mut().ends_with_violation = false;
-        lines = wrap_styled(&styled(&explanation, None, cx).concat(), columns);
+        lines = wrapped(&explanation, None, &undrawn);
     }
 
-    for omitted in [None, explanation.dispensable] {
-        if lines.len() > usize::from(area.height) {
-            lines = wrap_styled(&styled(&explanation, omitted, cx).concat(), columns);
+    for ending in [&undrawn[..], &[]] {
+        for omitted in [None, explanation.dispensable] {
+            if lines.len() > usize::from(area.height) {
+                lines = wrapped(&explanation, omitted, ending);
+            }
         }
     }
 
@@ -126,8 +140,7 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     };
 
     let mut sentences = styled(explanation, None, cx);
-    let undrawn = lab.cache.trail.undrawn.iter().map(|text| spaced(&catalog.format(text), catalog));
-    sentences.extend(undrawn.map(|text| vec![(text, theme.text)]));
+    sentences.extend(undrawn_messages(cx));
 
     // The detailed level also says what the step sent.
     if catalog.language.is_detailed() && explanation.first_step == lab.facts.step {
@@ -135,6 +148,12 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
+}
+
+/// The sentences about the messages that the last key has ended, and that the trail lacks.
+fn undrawn_messages(cx: Context<'_>) -> Vec<Spans> {
+    let texts = cx.lab.cache.trail.undrawn.iter().map(|text| cx.catalog.format(text));
+    texts.map(|text| vec![(spaced(&text, cx.catalog), cx.theme.text)]).collect()
 }
 
 /// The sentences of an explanation with their styles, except for the one with the index `omitted`.
