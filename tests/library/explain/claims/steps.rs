@@ -56,6 +56,8 @@ impl Trace {
 
 /// What the lab said about the steps after `from`, up to and including `to`.
 struct Shown {
+    /// The number of steps before the key, which may have passed idle ones up to `from`.
+    before_key: usize,
     from: usize,
     to: usize,
     texts: Vec<UiText>,
@@ -428,14 +430,15 @@ fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     })
 }
 
-/// Whether the steps have lost or delivered as many messages of the named senders as the text counts.
+/// Whether the key has lost or delivered as many messages of the named senders as the text counts.
 fn undrawn_holds(claim: Claim<'_>, is_lost: bool) -> bool {
     let has_ended = |step: &&Arc<Step>| match step.event {
         Event::Drop(_) => is_lost,
         Event::Deliver(_) => !is_lost,
         _ => false,
     };
-    let messages = claim.steps().iter().filter(has_ended).filter_map(|step| step.message.as_deref());
+    let steps = &claim.past()[claim.shown.before_key..];
+    let messages = steps.iter().filter(has_ended).filter_map(|step| step.message.as_deref());
     let senders: Vec<NodeId> =
         messages.map(AnyEnvelope::from).filter(|from| claim.nodes("from").contains(*from)).collect();
     claim.each("from", |node| senders.contains(&node)) && senders.len() as u64 >= claim.number("count")
@@ -489,18 +492,18 @@ fn watch(run: Run) -> (Trace, Vec<Shown>) {
     lab.run(ScriptCommand::Back(length as u64));
     for to in 1..=length {
         lab.run(ScriptCommand::Forward(1));
-        all.push(Shown { from: to - 1, to, texts: lab.explanation_texts() });
+        all.push(Shown { before_key: to - 1, from: to - 1, to, texts: lab.explanation_texts() });
     }
 
     for _ in 0..PHASES {
-        let start = lab.cache.moment;
+        let (start, before_key) = (lab.cache.moment, lab.facts.step as usize);
         lab.play_phase();
         if lab.cache.moment == start {
             break;
         }
         let Some(phase) = lab.phases.played.get(&lab.cache.moment) else { continue };
         let to = lab.facts.step as usize;
-        all.push(Shown { from: to - phase.steps.len(), to, texts: lab.explanation_texts() });
+        all.push(Shown { before_key, from: to - phase.steps.len(), to, texts: lab.explanation_texts() });
     }
     (Trace::of(lab.session.history()), all)
 }
@@ -560,7 +563,7 @@ fn last_step(protocol: &str, bugs: &[&str], script: &str, texts: Vec<UiText>) ->
     let lines: Vec<&str> = script.split("; ").collect();
     let trace = Trace::of(session(protocol, bugs, &lines).history());
     let to = trace.steps.len();
-    (trace, Shown { from: to - 1, to, texts })
+    (trace, Shown { before_key: to - 1, from: to - 1, to, texts })
 }
 
 #[test]
