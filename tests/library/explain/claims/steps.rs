@@ -260,7 +260,8 @@ pub fn quotation_holds(run: &Run, text: &UiText) -> Option<bool> {
     }
 
     let quoted = text.clone().reworded(key);
-    let shown = Shown { from: step as usize - 1, to: step as usize, texts: Vec::new() };
+    let from = step as usize - 1;
+    let shown = Shown { before_key: from, from, to: step as usize, texts: Vec::new() };
     let trace = Trace::of(run.session.history());
     Some(holds(Claim { trace: &trace, shown: &shown, text: &quoted }) == Some(true))
 }

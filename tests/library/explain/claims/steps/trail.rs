@@ -159,7 +159,8 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
     // A short form has the check of the whole one.
     let text = &text.clone().reworded(text.key.trim_end_matches("-short").to_string());
     row.iter().any(|last| {
-        let shown = Shown { from: row[0] as usize - 1, to: *last as usize, texts: Vec::new() };
+        let from = row[0] as usize - 1;
+        let shown = Shown { before_key: from, from, to: *last as usize, texts: Vec::new() };
         let claim = Claim { trace, shown: &shown, text };
         holds(claim) == Some(true)
     })
