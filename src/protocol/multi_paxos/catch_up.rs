@@ -15,14 +15,13 @@
 use super::fields::{APPLIED, DECIDED};
 use super::{Message, MultiPaxos, Out, rules};
 use crate::model::NodeId;
-use crate::model::config::RunFormat;
 use crate::protocol::paxos::Message::Decide;
 use std::sync::Arc;
 
 impl MultiPaxos {
     /// Asks the node that has announced a slot for the holes before it.
     pub(super) fn ask_for_missed(&self, announcer: NodeId, slot: u64, out: &mut Out) {
-        if out.world.config.format < RunFormat::V5 {
+        if !out.world.config.format.asks_only_for_missing_decisions() {
             out.send(announcer, Message::RequestDecisions(self.last_applied));
         } else if slot == self.last_decided() {
             out.send(announcer, Message::RequestMissingDecisions(self.last_applied, self.unapplied_slots()));

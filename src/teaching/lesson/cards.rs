@@ -6,8 +6,7 @@
 use super::format::{CHAPTERS, Lesson, Level};
 use super::read::read_as;
 use crate::i18n::Language;
-use crate::model::NodeNamesGuard;
-use crate::model::config::RunFormat;
+use crate::model::{NodeNamesGuard, RunFormat};
 use crate::util::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use serde::Deserialize;

@@ -20,8 +20,7 @@
 use super::givens::Givens;
 use super::rng::Rng;
 use super::view::NodeView;
-use crate::model::config::RunFormat;
-use crate::model::{AnyEnvelope, Datum, Event, InjectedBug, NodeId, Rule};
+use crate::model::{AnyEnvelope, Datum, Event, InjectedBug, NodeId, Rule, RunFormat};
 use crate::sim::cluster::InitialFields;
 use crate::sim::{Simulation, Step};
 

@@ -7,7 +7,6 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
-use crate::model::config::RunFormat;
 use crate::model::{Ballot, InjectedBug, NodeId, Rule};
 use crate::protocol::World;
 use crate::protocol::paxos::fields::{ACCEPTED, PROMISED, format_proposal};
@@ -49,8 +48,7 @@ impl Paxos {
         let world = out.world;
         let (ballot, _) = proposal;
         let promised = self.disk.promised;
-        // In older saved runs, `lock-on-prepare` also refuses proposals.
-        let locks_proposals = world.config.format < RunFormat::V4;
+        let locks_proposals = world.config.format.lock_refuses_proposals();
 
         if locks_proposals && let Some(lock) = self.lock_against(ballot, &world) {
             self.refuse_rival(from, ballot, lock, out);

@@ -8,7 +8,6 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
-use crate::model::config::RunFormat;
 use crate::model::{Datum, Entries, InjectedBug, Rule};
 use crate::protocol::World;
 use crate::protocol::raft::fields::LOG;
@@ -195,5 +194,5 @@ impl Raft {
 /// Whether a bug is enabled in a run of format 4 or later. In older runs, the bugs that are tested this way behave as in
 /// [`old_formats`](super::old_formats).
 fn breaks_in_current_format(bug: &InjectedBug, world: &World) -> bool {
-    world.has_bug(bug) && world.config.format >= RunFormat::V4
+    world.has_bug(bug) && !world.config.format.append_bugs_skip_checks()
 }

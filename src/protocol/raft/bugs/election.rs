@@ -6,7 +6,6 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
-use crate::model::config::RunFormat;
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::World;
 use crate::protocol::raft::fields::{ROLE, TERM, VOTES};
@@ -53,8 +52,7 @@ impl Raft {
         let is_vote = is_awaited && granted;
         let votes: NodeSet = self.votes_granted.iter().chain([voter]).collect();
 
-        // In older saved runs, the bug also affects followers and replies from earlier terms.
-        if world.config.format < RunFormat::V4 {
+        if world.config.format.leads_at_any_reply() {
             let is_elected = is_vote && votes.len() >= self.quorum(world);
             return self.role != Role::Leader && !is_elected;
         }

@@ -3,7 +3,6 @@
 //! In these formats, `confirm-unwritten`, `append-at-end` and `replace-all` replace the whole handler of AppendEntries.
 //! Besides changing the log wrongly, they skip the term check, the consistency check and the update of commitIndex.
 
-use crate::model::config::RunFormat;
 use crate::model::{InjectedBug, Log, NodeId};
 use crate::protocol::World;
 use crate::protocol::raft::message::AppendEntries;
@@ -19,7 +18,7 @@ impl Raft {
     /// What one of the three bugs makes of a request. Returns `None` if none of them applies, or if the log and the reply
     /// would be correct anyway.
     pub(super) fn wrong_log_in_old_format(&self, request: &AppendEntries, world: &World) -> Option<WrongLog> {
-        if world.config.format >= RunFormat::V4 || world.has_bug(&rules::REFUSE_ALL) {
+        if !world.config.format.append_bugs_skip_checks() || world.has_bug(&rules::REFUSE_ALL) {
             return None;
         }
         let is_rival_leader = self.role == Role::Leader && request.term == self.term();

@@ -6,7 +6,6 @@
 //! when its own timer fires, or when it starts an election itself.
 
 use crate::model::NodeId;
-use crate::model::config::RunFormat;
 use crate::protocol::World;
 use crate::protocol::raft::{ELECTION, LEASE, Out, PREVOTE, Raft, Role};
 
@@ -25,16 +24,15 @@ impl Raft {
     /// Forgets the leader, because the term is new or this node has stepped down.
     pub(crate) fn forget_leader(&mut self, world: &World) {
         self.leader = None;
-        // Saved runs of the first format keep the contact.
-        if world.config.format >= RunFormat::V2 {
+        if world.config.format.ends_leader_contact_early() {
             self.extensions.heard_from_leader = false;
         }
     }
 
     /// Ends the contact when this server starts an election, which a leadership transfer can cause before its timer
-    /// fires. Saved runs of the first format keep the contact.
+    /// fires.
     pub(crate) fn end_contact_for_election(&mut self, world: &World) {
-        if world.config.format >= RunFormat::V2 {
+        if world.config.format.ends_leader_contact_early() {
             self.expire_leader_contact();
         }
     }

@@ -35,7 +35,6 @@
 
 use super::client_sessions::NO_SERIAL;
 use super::configuration::{Configuration, LEARNER, PREFIX, SEPARATOR, parse_configuration};
-use crate::model::config::RunFormat;
 use crate::model::store::normalize_command;
 use crate::model::{
     AdminCommand, Command, Config, Entry, Event, JointConfiguration, NodeId, NodeSet, Ticket, UiText,
@@ -96,14 +95,17 @@ impl Members {
 }
 
 /// Sets the option `members` to the size of the cluster when the first change is requested, so that users need not set
-/// it. Saved runs of the first format need the option.
+/// it.
 pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     let is_change = match event {
         Event::Request(_, command) => lists_servers(command, config),
         Event::Admin(_, AdminCommand::ForceMembers(_)) => true,
         _ => false,
     };
-    if is_change && config.option_number(&INITIAL_MEMBERS).is_none() && config.format >= RunFormat::V2 {
+    if is_change
+        && config.option_number(&INITIAL_MEMBERS).is_none()
+        && config.format.changes_members_without_option()
+    {
         let cluster_size = config.nodes.to_string();
         INITIAL_MEMBERS.set(config, &cluster_size);
     }
@@ -242,14 +244,14 @@ impl Raft {
 
     /// Ends the pre-vote of a server that may not be a candidate, and stops its election timer if nothing needs it.
     fn stop_campaigning(&mut self, out: &mut Out) {
-        // In saved runs of the first format, the pre-vote continues, and a removed witness stops its timer.
-        let is_first_format = out.world.config.format < RunFormat::V2;
-        if !is_first_format {
+        let format = out.world.config.format;
+        if format.ends_prevote_of_nonvoter() {
             self.extensions.prevotes = NodeSet::default();
         }
 
         // The timer still ends the contact with a leader, and it shows that a witness is waiting.
-        let is_waiting_witness = self.extensions.is_witness && (!is_first_format || self.may_be_member());
+        let is_waiting_witness =
+            self.extensions.is_witness && (format.keeps_timer_of_removed_witness() || self.may_be_member());
         if !is_waiting_witness && !self.has_leader_contact() {
             out.disarm(&ELECTION);
         }

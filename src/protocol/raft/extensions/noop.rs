@@ -1,7 +1,6 @@
 //! The no-op entry of a new leader (§8). Once it is committed, the leader knows which entries are committed.
 
 use super::client_sessions::NO_SERIAL;
-use crate::model::config::RunFormat;
 use crate::protocol::raft::{LEADER_NOOP, Out, Raft, Role, rules};
 
 impl Raft {
@@ -16,8 +15,7 @@ impl Raft {
     /// Without `leader_noop=on`, a leader appends the no-op only when a read or a membership change needs it.
     pub(crate) fn maybe_append_noop(&mut self, out: &mut Out) {
         let is_needed = self.read_needs_noop() || self.change_needs_noop(&out.world);
-        // In saved runs of the first format, they wait for a client's command instead.
-        if !is_needed || out.world.config.format < RunFormat::V2 {
+        if !is_needed || !out.world.config.format.appends_noop_on_demand() {
             return;
         }
 

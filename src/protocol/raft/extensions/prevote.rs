@@ -12,7 +12,6 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::NodeId;
-use crate::model::config::RunFormat;
 use crate::protocol::raft::fields::{HEARD_FROM_LEADER, LEADER, LEASE_ACTIVE, LOG, PREVOTES, ROLE, TERM};
 use crate::protocol::raft::message::{Message, RequestVote};
 use crate::protocol::raft::{ELECTION, Out, Raft, Role, rules};
@@ -41,8 +40,8 @@ impl Raft {
     pub(crate) fn handle_prevote(&self, from: NodeId, request: &RequestVote, seq: u64, out: &mut Out) {
         let term = self.term();
         let own_index = self.last_index();
-        // In saved runs of the first format, a lease does not prevent a pre-vote.
-        let is_leased = self.extensions.lease_active && out.world.config.format >= RunFormat::V2;
+        let is_leased =
+            self.extensions.lease_active && out.world.config.format.refuses_prevote_during_lease();
         let has_leader = self.role == Role::Leader || self.extensions.heard_from_leader || is_leased;
         let would_vote = !has_leader && !self.has_newer_log_than(request);
 

@@ -10,7 +10,6 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
-use crate::model::config::RunFormat;
 use crate::model::{Command, ReadMode, ReadResult, Rule, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE, STORE};
@@ -104,10 +103,9 @@ impl Raft {
 
     /// ReadIndex: the read waits until a majority has answered a new round.
     fn read_with_index(&mut self, key: Command, request: u64, out: &mut Out) {
-        // `leader-local-read` skips the round. In older saved runs, it does not wait for the leader's first commit
-        // either.
+        // `leader-local-read` skips the round.
         let skips_round = out.world.has_bug(&rules::LEADER_LOCAL_READ)
-            && (self.has_committed_own_term() || out.world.config.format < RunFormat::V4);
+            && (self.has_committed_own_term() || out.world.config.format.reads_locally_before_first_commit());
         if skips_round {
             return self.answer_unconfirmed(key, request, out);
         }
@@ -190,7 +188,7 @@ impl Raft {
     /// Starts the round of a read that was waiting for the leader's first commit.
     fn start_waiting_read(&mut self, mut read: PendingRead, out: &mut Out) {
         let format = out.world.config.format;
-        if out.world.has_bug(&rules::LEADER_LOCAL_READ) && format >= RunFormat::V4 {
+        if out.world.has_bug(&rules::LEADER_LOCAL_READ) && !format.reads_locally_before_first_commit() {
             return self.answer_unconfirmed(read.key, read.request, out);
         }
 
@@ -198,8 +196,8 @@ impl Raft {
         read.round = self.extensions.rounds.last;
         self.extensions.rounds.pending_reads.add(read);
 
-        // A leader that is a majority by itself confirms a round by starting it. Older saved runs miss that.
-        if format >= RunFormat::V3 {
+        // A leader that is a majority by itself confirms a round by starting it.
+        if format.confirms_reads_without_reply() {
             self.answer_confirmed_reads(out);
         }
     }

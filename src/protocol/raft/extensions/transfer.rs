@@ -8,7 +8,6 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::membership;
-use crate::model::config::RunFormat;
 use crate::model::{Command, NodeId, UiText};
 use crate::protocol::raft::fields::{LOG, MATCH, MEMBERS, ROLE, TRANSFEREE};
 use crate::protocol::raft::message::Message;
@@ -89,7 +88,7 @@ impl Raft {
     pub(crate) fn handle_timeout_now(&mut self, term: u64, out: &mut Out) {
         if term < self.term() {
             self.explain_stale(&rules::CALLED_LATE, term, out);
-        } else if !self.can_campaign() && out.world.config.format >= RunFormat::V2 {
+        } else if !self.can_campaign() && out.world.config.format.ignores_timeout_now_at_nonvoter() {
             out.because(&rules::CALLED_IN_VAIN).with_new_value(
                 "members",
                 self.extensions.members.voters,

@@ -8,7 +8,6 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::{ChangeRequest, Members, is_change};
-use crate::model::config::RunFormat;
 use crate::model::{Command, NodeSet, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::extensions::client_sessions::NO_SERIAL;
@@ -78,7 +77,7 @@ impl Raft {
         // An inherited change cannot wait for a client's command if the leader must act once it is committed: by stepping
         // down because it is removed, or by taking the next step of joint consensus.
         let is_uncommitted = self.commit_index < *index;
-        let is_removed = !voters.contains(self.id) && world.config.format >= RunFormat::V3;
+        let is_removed = !voters.contains(self.id) && world.config.format.commits_own_removal();
         is_uncommitted && (is_removed || uses_joint_consensus(world))
     }
 
@@ -189,8 +188,8 @@ impl Raft {
         self.broadcast_entries(out);
         self.advance_commit(out);
 
-        // The nodes that have answered a read's round may be a majority now. Older saved runs miss that.
-        if out.world.config.format >= RunFormat::V3 {
+        // The nodes that have answered a read's round may be a majority now.
+        if out.world.config.format.confirms_reads_without_reply() {
             self.answer_reads(out);
         }
     }

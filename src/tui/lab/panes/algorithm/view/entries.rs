@@ -5,7 +5,6 @@
 //! has injected appears as a diff: the line of the paper is removed, or another one is added after it, or both.
 
 use crate::explain::pseudocode::{Change, Line, LineId, Mark};
-use crate::model::config::RunFormat;
 use crate::model::{Datum, Event, labels};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::CodeRow;
@@ -208,7 +207,7 @@ pub fn caveats(cx: Context<'_>) -> Vec<String> {
     let format = cx.lab.facts.config.format;
     let mut caveats = Vec::new();
     for bug in &cx.lab.facts.injected_bugs {
-        if format < RunFormat::V4 && RunFormat::CORRECTED_BUGS.contains(&bug.name) {
+        if format.widens_bug(bug.name) {
             let values = [("format", format.number().into()), ("name", String::from(bug.name).into())];
             caveats.push(cx.catalog.fill("algorithm.old-format", &values));
         }
