@@ -51,29 +51,28 @@ fn an_election_is_a_round_of_requests_and_a_round_of_replies() {
     let expected: [&[&str]; 4] =
         [&[], &["n1>n2 RequestVote", "n1>n3 RequestVote x"], &["n2>n1 vote granted"], &[]];
     assert_eq!(said(&animation)[..3], expected[..3], "{animation:#?}");
-    let bars = &run.picture().bars;
-    assert_eq!((bars.len(), bars[0].count, bars[0].total, bars[0].enough), (1, 2, 3, true));
+    assert_eq!(run.picture().cards[0].status.unwrap().role_key, "word.leader");
 }
 
 #[test]
-fn members_are_marked_by_votes_or_by_logs() {
+fn a_tally_counts_votes_and_then_copies() {
     let mut setup = Setup::new(protocol("raft").unwrap());
     setup.set("option", "members=3").unwrap();
     let show = Visibility::parse(["members"], setup.profile(), 3).unwrap();
     let mut run = Run(Session::new(setup).unwrap(), show);
-    let mut bar = |lines: &[&str]| {
+    let mut tally = |lines: &[&str]| {
         run.animate(lines);
-        let bar = run.picture().bars.remove(0);
-        (bar.label_key, bar.count)
+        let tally = run.picture().cards.remove(0).tally.unwrap();
+        (tally.label_key, tally.yes)
     };
-    assert_eq!(bar(&["fire n1 election"]), ("votes", 1));
+    assert_eq!(tally(&["fire n1 election"]), ("tally.votes", 1));
     assert_eq!(
-        bar(&["deliver n1>n2 vote", "deliver n2>n1 vote-reply"]),
-        ("votes", 2),
+        tally(&["deliver n1>n2 vote", "deliver n1>n3 vote", "deliver n2>n1 vote-reply"]),
+        ("tally.won", 2),
         "it leads, and has written nothing"
     );
-    assert_eq!(bar(&["request n1 x=1"]), ("log", 1));
-    assert_eq!(bar(&["settle"]), ("log", 3));
+    assert_eq!(tally(&["request n1 x=1"]), ("tally.written", 1));
+    assert_eq!(tally(&["settle"]), ("tally.written", 3));
 }
 
 #[test]
@@ -152,7 +151,7 @@ fn a_candidate_has_the_votes_that_it_has_heard_of() {
     let mut run = Run::raft(5, &["role", "votes"]);
     let mut count = |lines: &[&str]| {
         run.animate(lines);
-        run.picture().bars[0].count
+        run.picture().cards.remove(0).tally.unwrap().yes
     };
     assert_eq!(count(&["fire n1 election", "deliver n1>n2 vote"]), 1, "the answer is on its way");
     assert_eq!(count(&["deliver n2>n1 vote-reply"]), 2);
