@@ -19,11 +19,6 @@ impl JointConfiguration {
         self.old.iter().chain(self.new.iter()).collect()
     }
 
-    /// Whether these nodes include a majority of both configurations.
-    pub(crate) fn is_quorum(self, nodes: NodeSet) -> bool {
-        nodes.is_majority_of(self.old) && nodes.is_majority_of(self.new)
-    }
-
     /// The size of the smallest quorum that includes the voters that have agreed.
     ///
     /// For example, n1–n3 and n3–n5 need two votes each. Three nodes suffice, because n3 counts in both. Once n1

@@ -12,22 +12,18 @@
 //!
 //! [`short_command`] makes these labels, [`short_value`] extends them to any value, and [`message_label`] labels a whole message.
 
+use super::members::{ListedMembers, MemberList};
 use super::store::{normalize_command, split_command};
 use super::{AnyEnvelope, Datum, Entries, NodeId, NodeSet, Profile, Store, UiText};
 use crate::util::text::{escape_controls, join, parse_number};
 
-/// The prefix of an entry that only reads a key.
-pub const READ_PREFIX: &str = "read ";
+pub use super::command::READ_PREFIX;
+
 /// The key that holds the account balance in the bank lessons.
 pub const BALANCE_KEY: &str = "balance";
 
 /// The label of an entry or a slot without a command.
 pub(crate) const NO_OP: &str = "no-op";
-
-/// The prefix of a command that changes the members of a Raft cluster.
-const MEMBERS: &str = "members=";
-/// The suffix of a learner in such a command.
-const LEARNER: &str = ":learner";
 
 /// The maximum number of entries that a label lists in full.
 const MAX_LISTED_ENTRIES: u64 = 3;
@@ -131,7 +127,9 @@ fn entry_label(text: Option<&str>) -> String {
 pub(crate) fn value_in_sentence(value: &Datum) -> String {
     let command = match value {
         Datum::Text(text) => Some(text.clone()),
-        Datum::Entries(entries) => entries.last().and_then(|entry| entry.command.clone()),
+        Datum::Entries(entries) => {
+            entries.last().and_then(|entry| Some(entry.command.as_ref()?.text().clone()))
+        }
         _ => None,
     };
 
@@ -205,17 +203,11 @@ fn is_plain_assignment(command: &str) -> bool {
 /// Formats a command that assigns a list of nodes: `members=n1,n2,n3` is `n1–n3`.
 fn node_list_label(command: &str) -> Option<String> {
     let (_, operator, value) = split_command(command)?;
-    if operator != '=' || !value.contains(',') {
+    if operator != '=' || !value.contains(',') || value.contains(char::is_whitespace) {
         return None;
     }
 
-    let (mut voters, mut learners) = (NodeSet::default(), NodeSet::default());
-    for name in value.split(',') {
-        match name.strip_suffix(":learner") {
-            Some(learner) => learners.insert(learner.parse::<NodeId>().ok()?),
-            None => voters.insert(name.parse::<NodeId>().ok()?),
-        };
-    }
+    let MemberList { voters, learners } = MemberList::parse(value)?;
 
     let voters = format_nodes(voters);
     Some(if learners.is_empty() { voters } else { format!("{voters}, learner {}", format_nodes(learners)) })
@@ -239,53 +231,21 @@ fn update_label(command: &str) -> Option<String> {
     Some(if key == BALANCE_KEY { change } else { format!("{key} {change}") })
 }
 
-/// The members of one configuration.
-#[derive(Default)]
-struct Members {
-    voters: NodeSet,
-    learners: NodeSet,
-}
-
-impl Members {
-    /// Parses a list such as `n1,n2,n3:learner`, which must have a voter.
-    fn parse(list: &str) -> Option<Members> {
-        let mut members = Members::default();
-        for member in list.split(',').map(str::trim) {
-            match member.strip_suffix(LEARNER) {
-                Some(name) => members.learners.insert(name.parse().ok()?),
-                None => members.voters.insert(member.parse().ok()?),
-            };
-        }
-
-        if members.voters.is_empty() { None } else { Some(members) }
-    }
-}
-
 /// Describes a command that changes the members of a Raft cluster; `None` for other commands.
 pub(crate) fn describe_configuration(command: &str) -> Option<UiText> {
-    let list = command.strip_prefix(MEMBERS)?;
-    if let Some((old, new)) = list.split_once('+') {
-        let old = Members::parse(old)?;
-        let new = Members::parse(new)?;
-        return Some(UiText::plain("phrase.joint").with("old", old.voters).with("new", new.voters));
+    let ListedMembers { old, new: MemberList { voters, learners } } = ListedMembers::parse(command)?;
+    if let Some(old) = old {
+        return Some(UiText::plain("phrase.joint").with("old", old.voters).with("new", voters));
     }
 
-    let Members { voters, learners } = Members::parse(list)?;
     let key = if learners.is_empty() { "phrase.members" } else { "phrase.members-and-learners" };
     Some(UiText::plain(key).with("voters", voters).with("learners", learners))
 }
 
 /// Formats the voters in Raft's entry for a joint configuration: `members=n1,n2,n3+n3,n4,n5` is `n1–n3+n3–n5`.
 fn joint_configuration_label(command: &str) -> Option<String> {
-    let (old, new) = command.strip_prefix(MEMBERS)?.split_once('+')?;
-    Some(format!("{}+{}", format_voters(old)?, format_voters(new)?))
-}
-
-/// Formats the voters in a list of members. The learners are skipped without being checked.
-fn format_voters(list: &str) -> Option<String> {
-    let names = list.split(',').map(str::trim).filter(|name| !name.ends_with(LEARNER));
-    let voters: Option<NodeSet> = names.map(|name| name.parse::<NodeId>().ok()).collect();
-    voters.map(format_nodes)
+    let ListedMembers { old, new } = ListedMembers::parse(command)?;
+    Some(format!("{}+{}", format_nodes(old?.voters), format_nodes(new.voters)))
 }
 
 /// Formats a node set. Three or more consecutive nodes become a range such as `n1–n5`.

@@ -5,9 +5,9 @@
 
 use super::{CommandError, Listener, Session};
 use crate::catalog::Setup;
+use crate::model::members::MemberList;
 use crate::model::{Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::script::{MemberChange, ScriptCommand};
-use crate::util::text::join;
 
 /// The name of the option, the fact and the request for the list of members.
 pub(super) const MEMBERS: &str = "members";
@@ -156,9 +156,7 @@ impl Configuration {
             }
         }
 
-        let members = self.members.iter().map(|node| node.to_string());
-        let learners = self.learners.iter().map(|node| format!("{node}:learner"));
-        Ok(join(members.chain(learners), ","))
+        Ok(MemberList { voters: self.members, learners: self.learners }.to_string())
     }
 
     fn refusal(&self, key: &'static str, node: NodeId) -> UiText {

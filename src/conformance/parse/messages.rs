@@ -131,7 +131,7 @@ impl SnapshotCache {
         }
 
         for (index, entry) in log.slice(self.log.last_index(), log.last_index()).to_vec() {
-            let command = entry.command.as_deref().unwrap_or_default();
+            let Some(command) = &entry.command else { continue };
             // A command may ask for a random value. A trace does not show the store, so any fixed source will do.
             let randomness = RandomSource { seed: 0, node: NodeId::FIRST, command_index: index };
             self.store.write(command, randomness);

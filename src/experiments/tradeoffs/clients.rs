@@ -10,7 +10,7 @@
 //! A partition never separates a client from a node.
 
 use super::{DISTANCE_MS, DURATION_MS, Design, FIRST_REQUEST_MS, INTERVAL_MS, TIMEOUT_MS};
-use crate::model::{Command, Datum, Event, NodeId, ReadMode, RequestStatus, Store};
+use crate::model::{Command, Datum, Event, NodeId, ReadMode, RequestStatus};
 use crate::session::Session;
 use crate::sim::history::MomentId;
 use std::collections::BTreeMap;
@@ -265,7 +265,7 @@ impl Clients {
             Kind::Write => format!("k{serial}={serial}").into(),
             Kind::Read => {
                 let Some((_, write)) = self.last_answered(Kind::Write, now, session) else { return };
-                Store::key_written_by(&write.command).into()
+                write.command.written_key().into()
             }
         };
 
@@ -307,7 +307,7 @@ impl Clients {
         let event = match (request.number, request.kind, self.read_mode) {
             // Events number requests from 1.
             (Some(number), ..) => Event::Retry(number + 1, node),
-            (None, Kind::Read, Some(mode)) => Event::Read(node, request.command.clone(), mode),
+            (None, Kind::Read, Some(mode)) => Event::Read(node, request.command.text().clone(), mode),
             (None, ..) => Event::Request(node, request.command.clone()),
         };
         let next_number = session.history().clients().len();

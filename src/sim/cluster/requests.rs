@@ -65,7 +65,8 @@ impl<P: Protocol> Cluster<P> {
         let number = request.retry_of.unwrap_or(self.clients.len()) + 1;
         let command = request.command.clone();
         if let Some(mode) = request.read_mode {
-            return self.run_node(id, None, |node, out| node.handle_read(command, mode, number, out));
+            return self
+                .run_node(id, None, |node, out| node.handle_read(command.text().clone(), mode, number, out));
         }
 
         let out = self.handle_input(id, None, Input::Request(command, number));
@@ -80,7 +81,7 @@ impl<P: Protocol> Cluster<P> {
                 Some(IncomingRequest { command: command.clone(), read_mode: None, retry_of: None })
             }
             Event::Read(_, key, mode) => {
-                Some(IncomingRequest { command: key.clone(), read_mode: Some(*mode), retry_of: None })
+                Some(IncomingRequest { command: key.clone().into(), read_mode: Some(*mode), retry_of: None })
             }
             Event::Retry(number, _) => {
                 let history_number = number - 1;

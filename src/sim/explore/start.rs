@@ -9,7 +9,7 @@ use super::state::{
 };
 use super::tables::Tables;
 use super::{Bounds, GoalDependencies, SearchGoal};
-use crate::model::{Command, NodeRenaming, SearchRead, Store};
+use crate::model::{Command, Key, NodeRenaming, SearchRead};
 use crate::protocol::Protocol;
 use crate::sim::Simulation;
 use crate::sim::cluster::Cluster;
@@ -28,8 +28,7 @@ pub fn prepare_start<P: Protocol>(start: &Cluster<P>, bounds: &Bounds, goal: &dy
 
     // The read asks for the key that was written last.
     let last_write = start.clients().newest_first().find(|(_, request)| !request.is_read());
-    let key =
-        Command::from(last_write.map_or(DEFAULT_KEY, |(_, request)| Store::key_written_by(&request.command)));
+    let key = Key::from(last_write.map_or(DEFAULT_KEY, |(_, request)| request.command.written_key()));
     start.safety.search_read = bounds.read_mode.map(|mode| SearchRead::new(key, mode));
 
     start.safety.clients = if goal.reads_clients() { Some(start.clients().clone()) } else { None };

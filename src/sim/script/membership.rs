@@ -2,12 +2,8 @@
 
 use super::parse::{CommandWords, Grammar, Word, bad_argument, error_at, expect_rest};
 use super::{LocatedText, MemberChange, ScriptCommand};
+use crate::model::members::{LEARNER, PREFIX};
 use crate::model::{AdminCommand, Diagnostic, Event};
-
-/// The suffix that marks a learner in a list of members.
-const LEARNER: &str = ":learner";
-/// An optional word before a list of members.
-const MEMBERS: &str = "members=";
 
 impl Grammar {
     /// Parses `n4` or `n4 learner`. The node is not checked against the cluster size.
@@ -58,8 +54,8 @@ impl Grammar {
 
 /// Returns a list of members without the optional `members=` before it.
 fn member_list(argument: &LocatedText) -> Word<'_> {
-    match argument.text.strip_prefix(MEMBERS) {
-        Some(text) => Word { text, column: argument.column + MEMBERS.len() },
+    match argument.text.strip_prefix(PREFIX) {
+        Some(text) => Word { text, column: argument.column + PREFIX.len() },
         None => argument.as_word(),
     }
 }

@@ -43,7 +43,7 @@ impl SequentialSpec for Key {
 fn by_definition(clients: &Clients, key: &str) -> bool {
     let is_about = |request: &Request| match request.read_mode {
         Some(_) => *request.command == *key,
-        None => Store::key_written_by(&request.command) == key,
+        None => request.command.written_key() == key,
     };
     let about = || clients.newest_first().filter(|(_, request)| is_about(request));
     // At the same event, requests come before answers.
@@ -120,7 +120,7 @@ fn made_up(rng: &mut Rng) -> Clients {
                 }
             }
         } else if rng.below(3) == 0 {
-            copies[1].execute("x=2", dice);
+            copies[1].execute(&"x=2".into(), dice);
         }
     }
     clients

@@ -72,7 +72,10 @@ fn percentiles_are_measured_values() {
 fn after(node: u8, commands: &[&str]) -> (Datum, String) {
     let mut store = Store::default();
     for (command, command_index) in commands.iter().zip(1..) {
-        store.execute(command, RandomSource { seed: 1, node: NodeId::new(node).unwrap(), command_index });
+        store.execute(
+            &(*command).into(),
+            RandomSource { seed: 1, node: NodeId::new(node).unwrap(), command_index },
+        );
     }
     (store.get("a"), Datum::from(store).to_string())
 }

@@ -4,7 +4,8 @@
 //! Chances are in percent, and an option with a *weight* is drawn in proportion to that.
 
 use super::Episode;
-use crate::model::{AdminCommand, Command, Event, NodeId, ReadMode};
+use crate::model::members::MemberList;
+use crate::model::{AdminCommand, Command, Event, NodeId, NodeSet, ReadMode};
 use crate::search::recovery::harm::INCREMENT;
 use crate::search::recovery::run::{Family, paxos_value};
 
@@ -105,7 +106,7 @@ impl Episode<'_> {
     /// A random write that some client has already requested.
     fn earlier_command(&mut self) -> Option<Command> {
         let mut requested = self.run.sim.safety().requested();
-        requested.retain(|command| !command.starts_with("members="));
+        requested.retain(|command| !command.is_change_of_members());
         self.rng.pick(&requested).cloned()
     }
 
@@ -149,11 +150,7 @@ impl Episode<'_> {
             }
         }
 
-        let mut command = format!("members={voters}");
-        if change_count == 0 {
-            let learners = nodes.iter().filter(|node| !voters.contains(*node));
-            command.extend(learners.map(|learner| format!(",{learner}:learner")));
-        }
-        command.into()
+        let learners = if change_count == 0 { nodes.without(voters) } else { NodeSet::default() };
+        MemberList { voters, learners }.to_command()
     }
 }

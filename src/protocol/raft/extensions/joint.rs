@@ -17,8 +17,9 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
-use super::configuration::{PREFIX, SEPARATOR, new_configuration, uses_joint_consensus};
+use super::configuration::{new_configuration, uses_joint_consensus};
 use super::membership::{ChangeRequest, Members};
+use crate::model::members::{PREFIX, SEPARATOR};
 use crate::model::store::normalize_command;
 use crate::model::{Command, Entry, NodeId, NodeSet, Request};
 use crate::protocol::raft::fields::{COMMIT, LOG, MEMBERS, ROLE};

@@ -34,8 +34,8 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
-use super::configuration::{Configuration, LEARNER, PREFIX, SEPARATOR, parse_configuration};
-use crate::model::store::normalize_command;
+use super::configuration::{Configuration, configuration_of};
+use crate::model::members::{MemberList, looks_like_configuration};
 use crate::model::{
     AdminCommand, Command, Config, Entry, Event, JointConfiguration, NodeId, NodeSet, Ticket, UiText,
 };
@@ -98,7 +98,7 @@ impl Members {
 /// it.
 pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     let is_change = match event {
-        Event::Request(_, command) => lists_servers(command, config),
+        Event::Request(_, command) => looks_like_configuration(command, config.option_is(&JOINT, "on")),
         Event::Admin(_, AdminCommand::ForceMembers(_)) => true,
         _ => false,
     };
@@ -111,25 +111,9 @@ pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     }
 }
 
-/// Whether a command has the form of a configuration, even if its servers do not exist.
-fn lists_servers(command: &str, config: &Config) -> bool {
-    let command = normalize_command(command);
-    let Some(list) = command.strip_prefix(PREFIX) else { return false };
-
-    let allows_joint = config.option_is(&JOINT, "on");
-    let mut members = list.split(|letter: char| letter == ',' || (allows_joint && letter == SEPARATOR));
-    members.all(looks_like_server)
-}
-
-/// Whether an item of a list is written like `n4` or `n4:learner`.
-fn looks_like_server(member: &str) -> bool {
-    let name = member.trim().trim_end_matches(LEARNER);
-    name.strip_prefix('n').is_some_and(|number| number.parse::<u64>().is_ok())
-}
-
 /// Whether a command is a configuration, and not one for the store.
-pub(crate) fn is_configuration(command: &str, world: &World) -> bool {
-    world.config.option_number(&INITIAL_MEMBERS).is_some() && parse_configuration(command, world).is_some()
+pub(crate) fn is_configuration(command: &Command, world: &World) -> bool {
+    world.config.option_number(&INITIAL_MEMBERS).is_some() && configuration_of(command, world).is_some()
 }
 
 /// Whether a server is a witness. With `witnesses=N`, the last N servers are.
@@ -139,13 +123,8 @@ pub(crate) fn is_witness(id: NodeId, world: &World) -> bool {
     later_servers < witnesses
 }
 
-/// Whether a command, as it was requested or stored, changes the members.
-pub(crate) fn is_change(command: &str) -> bool {
-    normalize_command(command).starts_with(PREFIX)
-}
-
 fn configuration_in(entry: &Entry, world: &World) -> Option<Configuration> {
-    parse_configuration(entry.command.as_deref()?, world)
+    configuration_of(entry.command.as_ref()?, world)
 }
 
 /// The configuration before any change, in which the first `size` servers vote.
@@ -207,11 +186,11 @@ impl Raft {
             return (0, initial_configuration(usize::from(world.config.nodes), world));
         };
 
-        let configuration_of = |index| configuration_in(self.disk.log.entry(index)?, world);
+        let listed_at = |index| configuration_in(self.disk.log.entry(index)?, world);
         let changes = self.change_entries();
-        let entry_index = changes.up_to(index).find(|index| configuration_of(*index).is_some()).unwrap_or(0);
+        let entry_index = changes.up_to(index).find(|index| listed_at(*index).is_some()).unwrap_or(0);
         if entry_index > self.disk.snapshot_index()
-            && let Some(configuration) = configuration_of(entry_index)
+            && let Some(configuration) = listed_at(entry_index)
         {
             return (entry_index, configuration);
         }
@@ -300,8 +279,8 @@ impl Raft {
         let previous_voters = self.extensions.members.voters;
         // An entry needs a term, even on a new disk.
         self.disk.current_term = self.term().max(1);
-        let Ticket { index, .. } =
-            self.append_to_log(Some(format!("{PREFIX}{members}").into()), NO_SERIAL, out);
+        let command = MemberList { voters: members, learners: NodeSet::default() }.to_command();
+        let Ticket { index, .. } = self.append_to_log(Some(command), NO_SERIAL, out);
         self.reload_configuration(&out.world);
 
         let reason = out.because(&rules::FORCE_MEMBERS).with("members", members);

@@ -10,7 +10,7 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
-use crate::model::{Command, ReadMode, ReadResult, Rule, Ticket};
+use crate::model::{Command, Key, ReadMode, ReadResult, Rule, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE, STORE};
 use crate::protocol::raft::{Out, Raft, Role, rules};
@@ -28,7 +28,7 @@ const NO_ROUND: u64 = 0;
 pub(crate) struct PendingRead {
     /// The number of the client's request.
     pub(crate) request: u64,
-    key: Command,
+    key: Key,
     /// The index that must be committed before the answer; `None` until the leader has committed an entry of its term.
     pub(crate) index: Option<u64>,
     /// The round that a majority must have answered, or [`NO_ROUND`].
@@ -71,9 +71,9 @@ impl PendingReads {
 
 impl Raft {
     /// A client reads a key in one of the [`MODES`].
-    pub(crate) fn handle_read(&mut self, key: Command, mode: ReadMode, request: u64, out: &mut Out) {
+    pub(crate) fn handle_read(&mut self, key: Key, mode: ReadMode, request: u64, out: &mut Out) {
         if mode != ReadMode::Local && self.role != Role::Leader {
-            return self.redirect_to_leader(key, out);
+            return self.redirect_to_leader(key.into(), out);
         }
         if mode != ReadMode::Local && self.rejects_during_transfer(&key, out) {
             return;
@@ -91,8 +91,8 @@ impl Raft {
     }
 
     /// Appends a read as an entry, which is answered when it is applied.
-    fn read_through_log(&mut self, key: Command, request: u64, out: &mut Out) {
-        let Ticket { index, .. } = self.append_to_log(Some(format!("read {key}").into()), NO_SERIAL, out);
+    fn read_through_log(&mut self, key: Key, request: u64, out: &mut Out) {
+        let Ticket { index, .. } = self.append_to_log(Some(Command::read(&key)), NO_SERIAL, out);
         out.because(&rules::READ_AS_ENTRY).reading_new(&ROLE).with("key", &key).with("index", index);
 
         let read = PendingRead { request, key, index: Some(index), round: NO_ROUND };
@@ -102,7 +102,7 @@ impl Raft {
     }
 
     /// ReadIndex: the read waits until a majority has answered a new round.
-    fn read_with_index(&mut self, key: Command, request: u64, out: &mut Out) {
+    fn read_with_index(&mut self, key: Key, request: u64, out: &mut Out) {
         // `leader-local-read` skips the round.
         let skips_round = out.world.has_bug(&rules::LEADER_LOCAL_READ)
             && (self.has_committed_own_term() || out.world.config.format.reads_locally_before_first_commit());
@@ -116,7 +116,7 @@ impl Raft {
     }
 
     /// Notes the commit index and sends a round; `None` before an entry of the leader's own term is committed.
-    fn start_read_index(&mut self, key: &Command, out: &mut Out) -> Option<u64> {
+    fn start_read_index(&mut self, key: &Key, out: &mut Out) -> Option<u64> {
         let commit = self.commit_index;
         if !self.has_committed_own_term() {
             let reason = out.because(&rules::READ_WAITS).reading_new(&ROLE).with("key", key);
@@ -203,7 +203,7 @@ impl Raft {
     }
 
     /// Answers a read from this server's state machine, and gives `rule` as the reason.
-    fn answer(&self, rule: &'static Rule, key: Command, request: u64, out: &mut Out) {
+    fn answer(&self, rule: &'static Rule, key: Key, request: u64, out: &mut Out) {
         let result = ReadResult::of(&key, &self.store);
         let value = result.value.clone();
         let last_write_index = result.last_write_index;
@@ -214,7 +214,7 @@ impl Raft {
     }
 
     /// `leader-local-read`: answers without a round of heartbeats.
-    fn answer_unconfirmed(&self, key: Command, request: u64, out: &mut Out) {
+    fn answer_unconfirmed(&self, key: Key, request: u64, out: &mut Out) {
         self.answer(&rules::READ_AFTER_ROUND, key, request, out);
         out.last_reason().violated_by(&rules::LEADER_LOCAL_READ);
     }

@@ -8,7 +8,7 @@
 //! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::membership;
-use crate::model::{Command, NodeId, UiText};
+use crate::model::{Datum, NodeId, UiText};
 use crate::protocol::raft::fields::{LOG, MATCH, MEMBERS, ROLE, TRANSFEREE};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{ELECTION, Out, Raft, Role, rules};
@@ -52,7 +52,7 @@ impl Raft {
     }
 
     /// Refuses a client during a transfer, because the successor would lack its entry. Returns whether it did.
-    pub(crate) fn rejects_during_transfer(&self, command: &Command, out: &mut Out) -> bool {
+    pub(crate) fn rejects_during_transfer(&self, command: impl Into<Datum>, out: &mut Out) -> bool {
         let Some(transferee) = self.extensions.transfer.transferee else { return false };
 
         let reason = out.because(&rules::HANDING_OVER).reading_new(&ROLE).with("command", command);

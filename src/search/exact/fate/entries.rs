@@ -12,7 +12,7 @@ use crate::model::{
 use crate::protocol::passive::Passive;
 use crate::protocol::raft::explain::overview::observations::is_electable;
 use crate::protocol::raft::explain::safety_history::committed_log;
-use crate::protocol::raft::{Raft, is_change, raft_record};
+use crate::protocol::raft::{Raft, raft_record};
 use crate::search::exact::log_search::LogSearch;
 use crate::search::exact::raft_senders::senders;
 use crate::search::exact::raft_state::{has_fixed_members, is_newest_term_taken, logs_of, rafts};
@@ -127,11 +127,12 @@ fn search_committable(facts: &Facts) -> Option<Committable> {
 
 /// Whether a log has the entry of this request. After a lost disk, a rival entry can have the same index and term.
 fn has_request(log: &Log, request: &Request, entry: Ticket) -> bool {
-    let Some(stored) = log.entry(entry.index).and_then(|stored| stored.command.as_deref()) else {
+    let Some(stored) = log.entry(entry.index).and_then(|stored| stored.command.as_ref()) else {
         return false;
     };
     // A change of members is stored in a different form than it was requested in.
-    let is_same_command = stored == &*request.command || (is_change(stored) && is_change(&request.command));
+    let is_same_command = *stored == request.command
+        || (stored.is_change_of_members() && request.command.is_change_of_members());
     contains(log, entry) && is_same_command
 }
 

@@ -17,7 +17,7 @@ mod elections;
 mod replication;
 mod table;
 
-pub(super) use table::{MEMBERS_PREFIX, fill_givens, text_arguments};
+pub(super) use table::{fill_givens, text_arguments};
 
 /// Violations that clients notice now or later.
 pub(super) const HARM: &str = "'election_safety' in violated or 'leader_completeness' in violated \

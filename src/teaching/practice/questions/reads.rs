@@ -3,17 +3,17 @@
 //! [`PracticeQuestion`] explains how to read these tables about reads and members.
 
 use super::AnswerEffect::{Nothing, WithBugs};
-use super::raft::{self, HARM, MEMBERS_PREFIX};
+use super::raft::{self, HARM};
 use super::{
     ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
     always, is_last_request_answered,
 };
-use crate::model::{Datum, Entry, Event, NodeFacts, NodeId, NodeSet, ReadMode};
+use crate::model::members::MemberList;
+use crate::model::{Command, Datum, Entry, Event, NodeFacts, NodeId, NodeSet, ReadMode};
 use crate::protocol::raft::{fields, rules};
 use crate::sim::Simulation;
 use crate::teaching::practice::rng::{Rng, leader};
 use crate::teaching::practice::view::NodeView;
-use crate::util::text::join;
 
 /// Three nodes whose clients read with ReadIndex.
 pub(super) static READS: ClusterKind = ClusterKind {
@@ -145,8 +145,10 @@ fn random_change_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event
         return None;
     }
 
-    let names = join(new_members.iter().map(NodeId::name), ",");
-    Some(Event::Request(leader, format!("{MEMBERS_PREFIX}{names}").into()))
+    Some(Event::Request(
+        leader,
+        MemberList { voters: new_members, learners: NodeSet::default() }.to_command(),
+    ))
 }
 
 fn is_established_leader(view: &NodeView<'_>) -> bool {
@@ -169,7 +171,7 @@ fn members(node: &NodeFacts) -> NodeSet {
 
 /// The requested configuration.
 fn requested_members(view: &NodeView<'_>) -> Option<NodeSet> {
-    view.command()?.strip_prefix(MEMBERS_PREFIX)?.split(',').map(|name| name.parse().ok()).collect()
+    Some(view.command()?.members()?.new.voters)
 }
 
 /// How many nodes differ between the requested configuration and the current one.
@@ -191,5 +193,5 @@ fn has_uncommitted_change(view: &NodeView<'_>) -> bool {
 }
 
 fn is_config_entry(entry: &Entry) -> bool {
-    entry.command.as_ref().is_some_and(|command| command.starts_with(MEMBERS_PREFIX))
+    entry.command.as_ref().is_some_and(Command::is_change_of_members)
 }

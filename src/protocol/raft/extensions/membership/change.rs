@@ -7,12 +7,12 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
-use super::{ChangeRequest, Members, is_change};
+use super::{ChangeRequest, Members};
 use crate::model::{Command, NodeSet, Ticket};
 use crate::protocol::World;
 use crate::protocol::raft::extensions::client_sessions::NO_SERIAL;
 use crate::protocol::raft::extensions::configuration::{
-    Configuration, parse_configuration, uses_joint_consensus,
+    Configuration, configuration_of, uses_joint_consensus,
 };
 use crate::protocol::raft::fields::{COMMIT, LEARNERS, MEMBERS, ROLE};
 use crate::protocol::raft::{INITIAL_MEMBERS, Out, Raft, Role, rules};
@@ -20,13 +20,13 @@ use crate::protocol::raft::{INITIAL_MEMBERS, Out, Raft, Role, rules};
 impl Raft {
     /// Queues a command that changes the members, or rejects an invalid one. Returns false for any other command.
     pub(crate) fn queue_change(&mut self, command: &Command, number: u64, out: &mut Out) -> bool {
-        if out.world.config.option_number(&INITIAL_MEMBERS).is_none() || !is_change(command) {
+        if out.world.config.option_number(&INITIAL_MEMBERS).is_none() || !command.is_change_of_members() {
             return false;
         }
 
         // A client may not ask for a joint configuration, which only a leader writes.
         let is_valid =
-            parse_configuration(command, &out.world).is_some_and(|requested| requested.joint.is_none());
+            configuration_of(command, &out.world).is_some_and(|requested| requested.joint.is_none());
         if !is_valid {
             out.because(&rules::NO_LIST).reading_new(&ROLE).with("command", command);
             return true;
@@ -108,7 +108,7 @@ impl Raft {
     fn begin_change(&mut self, request: ChangeRequest, out: &mut Out) {
         let world = out.world;
         let old_voters = self.extensions.members.voters;
-        let new = parse_configuration(&request.command, &world).unwrap_or_default();
+        let new = configuration_of(&request.command, &world).unwrap_or_default();
         let changed_voters = world
             .config
             .node_ids()

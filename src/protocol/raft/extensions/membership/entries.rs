@@ -1,7 +1,6 @@
 //! Finds the configuration entries of a log without reading all of it in each step.
 
-use super::is_change;
-use crate::model::Log;
+use crate::model::{Command, Log};
 use rpds::ListSync;
 
 /// The entries of a log that look like changes of the members.
@@ -22,7 +21,7 @@ impl ChangeEntries {
         }
 
         for (index, entry) in log.slice(last_shared, log.last_index()).to_vec() {
-            if entry.command.as_deref().is_some_and(is_change) {
+            if entry.command.as_ref().is_some_and(Command::is_change_of_members) {
                 indexes.push_front_mut(index);
             }
         }

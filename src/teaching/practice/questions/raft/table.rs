@@ -19,8 +19,6 @@ const ELECTION_PHASES: [&str; 4] =
     ["tracker.timeout", "tracker.request-vote", "tracker.votes", "tracker.leader"];
 const REPLICATION_PHASES: [&str; 3] = ["tracker.append", "tracker.replicate", "tracker.commit"];
 
-/// The start of a request for a membership change.
-pub const MEMBERS_PREFIX: &str = "members=";
 /// An unknown entry in another node's log.
 const UNKNOWN: &str = "?";
 
@@ -145,9 +143,7 @@ fn entry_label(entry: &Entry) -> String {
 
 /// The nodes that a request for a membership change names.
 fn nodes_in_request(view: &NodeView<'_>) -> NodeSet {
-    let Some(command) = view.command() else { return NodeSet::default() };
-    let names = command.trim_start_matches(MEMBERS_PREFIX).split(',');
-    names.filter_map(|name| name.parse::<NodeId>().ok()).collect()
+    view.command().and_then(|command| command.members()).map_or_default(|members| members.new.voters)
 }
 
 /// How many entries the others have confirmed to the leader, such as `n2=3, n4=0`. They may have more.
