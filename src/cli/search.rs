@@ -21,11 +21,7 @@ use std::time::{Duration, Instant};
 const STATES_PER_UPDATE: u64 = 50_000;
 
 /// Runs the search. The run that it finds is printed as a script, followed by a summary in comments.
-pub fn search(
-    arguments: &SearchArguments,
-    matches: &ArgMatches,
-    catalog: &'static MessageCatalog,
-) -> CommandResult {
+pub fn search(arguments: &SearchArguments, matches: &ArgMatches, catalog: &MessageCatalog) -> CommandResult {
     if !arguments.cluster.servers.is_empty() {
         external_server::kill_on_signal(HandledSignals::CtrlC);
     }
@@ -33,6 +29,7 @@ pub fn search(
         script::play_silently(arguments.protocol.as_deref(), &arguments.cluster, arguments.from.as_deref())?;
     report::notices(&notice, catalog);
 
+    let catalog = &catalog.with_names(session.names());
     let request = request(arguments, matches, session.cluster())?;
     let time_limit = option_value(matches, SECONDS).map(parse_seconds).transpose()?;
     let mut search = Search::begin(session.cluster(), &request, search::processors())?;
@@ -88,7 +85,7 @@ fn request(
     let mut bounds =
         if until.is_some() { search::default_bounds_from(from) } else { search::dead_end_bounds_from(from) };
     for (name, value) in given_bounds {
-        search::set_option(&mut bounds, name, value, from.profile(), from.config().nodes)?;
+        search::set_option(&mut bounds, name, value, from.profile(), from.config().nodes, from.names())?;
     }
     Ok(SearchRequest { goal: until, bounds_to_try: vec![bounds] })
 }
@@ -108,7 +105,7 @@ fn parse_seconds(word: &str) -> Result<Duration, Failure> {
 fn run(
     search: &mut Search,
     time_limit: Option<Duration>,
-    catalog: &'static MessageCatalog,
+    catalog: &MessageCatalog,
 ) -> Result<Option<SearchReport>, Failure> {
     let stop = Arc::new(AtomicBool::new(false));
     search.stop_on(stop.clone());

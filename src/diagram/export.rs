@@ -3,7 +3,6 @@
 use super::logs::LogFigure;
 use super::sequence::Sequence;
 use crate::i18n::MessageCatalog;
-use crate::model::NodeNamesGuard;
 use crate::session::Session;
 use crate::sim::history::History;
 use std::ops::RangeInclusive;
@@ -52,8 +51,7 @@ pub(crate) struct Export {
 impl Export {
     /// The diagram of a session's run, as the contents of a file.
     pub fn write(&self, session: &Session, catalog: &MessageCatalog) -> String {
-        // While the guard lives, nodes are printed with the names that they have in a recorded run.
-        let _names = NodeNamesGuard::new(session.recorded_names());
+        let catalog = &catalog.with_names(session.names());
         if self.logs {
             self.write_logs(session.history(), catalog)
         } else {

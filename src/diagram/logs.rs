@@ -54,7 +54,7 @@ impl Cell {
 
     /// The box of an entry, with its term and its commit mark.
     fn of_tile(tile: &Tile, catalog: &MessageCatalog) -> Cell {
-        let text = with_short_values(&catalog.format(&tile.text));
+        let text = with_short_values(&catalog.format(&tile.text), catalog.names());
         let mark = if tile.committed { COMMITTED } else { "" };
         let parts = [tile.epoch_label.as_str(), &text, mark];
         let label = join(parts.iter().filter(|part| !part.is_empty()), " ");
@@ -307,7 +307,7 @@ fn cells(table: &NodeTable, catalog: &MessageCatalog) -> Vec<Vec<Cell>> {
         let index = node.id.index();
         // Without a column of roles, the name says that a node is down.
         let name = if node.up || has_role {
-            node.id.to_string()
+            catalog.names().of(node.id).into()
         } else {
             catalog.format(&UiText::plain("sequence.logs-down").with("node", node.id))
         };

@@ -119,7 +119,7 @@ impl Sequence {
         flights.sort_by_key(|flight| (flight.held, flight.due));
         rows.extend(flights.into_iter().map(|flight| Row::in_flight(flight, &facts, catalog)));
 
-        Sequence { names: facts.nodes.iter().map(|node| node.id.to_string()).collect(), rows }
+        Sequence { names: facts.nodes.iter().map(|node| node.name().into()).collect(), rows }
     }
 }
 
@@ -139,7 +139,7 @@ impl Row {
     /// Describes the steps of a row. Returns `None` if they are not on the current branch.
     pub fn of(span: Span, reader: &mut RowReader<'_>, catalog: &MessageCatalog) -> Option<Row> {
         // The fields of messages and the compared values do not fit into a row.
-        let catalog = catalog.language.with_detail(false).catalog();
+        let catalog = &catalog.without_detail();
         let timeline = Timeline::of(reader.history);
         let activities = timeline.activities(span.last);
         let nodes = reader.history.cluster().config().node_ids();
@@ -191,7 +191,7 @@ impl Row {
 
     /// A message that has not arrived yet.
     pub fn in_flight(flight: &AnyInFlight, facts: &Facts, catalog: &MessageCatalog) -> Row {
-        let catalog = catalog.language.with_detail(false).catalog();
+        let catalog = &catalog.without_detail();
         let message = &*flight.message;
         Row {
             steps: None,

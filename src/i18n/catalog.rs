@@ -9,16 +9,25 @@
 use super::template::{self, Format};
 use super::wording::{self, Entry, Source};
 use super::{Language, touch};
-use crate::model::Field;
+use crate::model::{Field, NodeNames};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
-/// The texts of one language at one level of detail. Each section is parsed when it is first needed.
-#[derive(Debug)]
+/// The texts of one language at one level of detail. Each section is parsed when it is first needed. A clone shares
+/// the texts.
+#[derive(Clone, Debug)]
 pub struct MessageCatalog {
     /// The language that was asked for, which may be one that falls back to another's catalog.
     pub language: Language,
+    /// What it calls the nodes among the arguments of a text.
+    names: NodeNames,
+    texts: Arc<Texts>,
+}
+
+/// What the catalogs of a language share, whatever they call the nodes.
+#[derive(Debug)]
+struct Texts {
     sections: FxHashMap<&'static str, Section>,
     /// The separator of a list, which a frame needs many times.
     comma: OnceLock<String>,
@@ -82,7 +91,24 @@ impl MessageCatalog {
         for (name, body) in sources.iter().copied().flat_map(split_sections) {
             sections.entry(name).or_default().sources.push(body);
         }
-        MessageCatalog { language, sections, comma: OnceLock::new() }
+        let texts = Arc::new(Texts { sections, comma: OnceLock::new() });
+        MessageCatalog { language, names: NodeNames::default(), texts }
+    }
+
+    /// The same texts, for a run whose nodes have these names.
+    #[must_use]
+    pub fn with_names(&self, names: &NodeNames) -> MessageCatalog {
+        MessageCatalog { language: self.language, names: names.clone(), texts: Arc::clone(&self.texts) }
+    }
+
+    /// The texts at the default level of detail, with the same names.
+    pub(crate) fn without_detail(&self) -> MessageCatalog {
+        self.language.with_detail(false).catalog().with_names(&self.names)
+    }
+
+    /// What it calls the nodes.
+    pub fn names(&self) -> &NodeNames {
+        &self.names
     }
 
     /// The entries of a section, which is parsed on the first call.
@@ -119,7 +145,7 @@ impl MessageCatalog {
     }
 
     fn entry_in(&self, section: &str, name: &str) -> Option<&Entry> {
-        self.entries(self.sections.get(section)?).get(name)
+        self.entries(self.texts.sections.get(section)?).get(name)
     }
 
     /// The text of the entry, or of the part of a wording, that has exactly this key.
@@ -161,7 +187,7 @@ impl MessageCatalog {
     /// detail follow it.
     pub fn all(&self) -> impl Iterator<Item = (String, &str)> {
         let mut texts = Vec::new();
-        for (section_name, section) in BTreeMap::from_iter(&self.sections) {
+        for (section_name, section) in BTreeMap::from_iter(&self.texts.sections) {
             for (name, entry) in BTreeMap::from_iter(self.entries(section)) {
                 let key = format!("{section_name}.{name}");
                 texts.push((key.clone(), entry.text.as_str()));
@@ -208,7 +234,7 @@ impl MessageCatalog {
     pub fn comma(&self) -> String {
         // It is what remains of a list of two empty items.
         let empty_list = || self.fill("list.two", &[("one", "".into()), ("other", "".into())]);
-        self.comma.get_or_init(empty_list).clone()
+        self.texts.comma.get_or_init(empty_list).clone()
     }
 
     /// The sign that ends a sentence.

@@ -70,7 +70,7 @@ impl MessageCatalog {
 
         let mut text = String::from(key);
         for (name, value) in values {
-            text += &format!(" {name}={value}");
+            text += &format!(" {name}={}", self.names().show(value));
         }
         text
     }
@@ -146,8 +146,8 @@ impl MessageCatalog {
 
         let text = match format {
             Format::Value => self.format_value(name, value, sentence.describes_run),
-            Format::And => self.with_conjunction(&value.to_string()),
-            Format::Whose => self.with_conjunction(&possessives(&value.to_string())),
+            Format::And => self.with_conjunction(&self.names().text(value)),
+            Format::Whose => self.with_conjunction(&possessives(&self.names().text(value))),
             Format::Object => self.format_object(value, arguments::find(sentence.arguments, "node")?),
             Format::Plural { one, other } => String::from(if is_singular(name, value) { one } else { other }),
             Format::Minus(subtrahend) => {
@@ -179,7 +179,7 @@ impl MessageCatalog {
             }
         }
         if is_list(name, value) {
-            return value.to_string().replace(", ", &self.comma());
+            return self.names().text(value).replace(", ", &self.comma());
         }
 
         match value {
@@ -194,14 +194,14 @@ impl MessageCatalog {
             Datum::Keyword(word) => {
                 self.find(&format!("word.{word}")).unwrap_or_else(|| self.get(word)).into()
             }
-            _ => value.to_string(),
+            _ => self.names().text(value),
         }
     }
 
     /// A list of nodes that ends with "itself" if it includes the subject.
     fn format_object(&self, nodes: &Datum, subject: &Datum) -> String {
-        let list = nodes.to_string();
-        let subject = subject.to_string();
+        let list = self.names().text(nodes);
+        let subject = self.names().text(subject);
 
         let mut names: Vec<&str> = list.split(", ").collect();
         if let Some(position) = names.iter().position(|name| *name == subject) {
@@ -230,8 +230,8 @@ impl MessageCatalog {
             Some(BALANCE_KEY) => format!("{}?", self.get("word.balance")),
             Some(key) => format!("{key}?"),
             None => {
-                let label =
-                    labels::describe_configuration(text).unwrap_or_else(|| labels::describe_command(text));
+                let label = labels::describe_configuration(text)
+                    .unwrap_or_else(|| labels::describe_command(text, self.names()));
                 self.format(&label)
             }
         }

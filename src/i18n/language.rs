@@ -181,7 +181,7 @@ impl Language {
         self.switched_to(next)
     }
 
-    /// The catalog of this language, or of the nearest one that has a catalog.
+    /// The catalog of this language, or of the nearest one that has a catalog. It has the standard names for nodes.
     pub fn catalog(self) -> &'static MessageCatalog {
         // Each language has a catalog for each of the two levels of detail and the two kinds of screen.
         const COUNT: usize = 4 * (CODES.len() + MAX_LESSON_ONLY);

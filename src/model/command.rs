@@ -5,6 +5,7 @@
 
 use super::members::{self, ListedMembers};
 use super::store::Update;
+use super::{Named, NodeNames, display_with_standard_names};
 use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::fmt;
@@ -170,11 +171,13 @@ impl Hash for Command {
     }
 }
 
-impl fmt::Display for Command {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self)
+impl Named for Command {
+    fn write_named(&self, names: &NodeNames, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&members::renamed(self, NodeNames::STANDARD, names))
     }
 }
+
+display_with_standard_names!(Command);
 
 impl fmt::Debug for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -186,8 +189,9 @@ impl fmt::Debug for Command {
 mod tests {
     use super::*;
     use crate::model::{Entry, NodeSet};
+    use rustc_hash::FxBuildHasher;
     use std::assert_matches;
-    use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
+    use std::hash::BuildHasher;
 
     #[test]
     fn the_text_decides_the_kind() {
@@ -216,8 +220,7 @@ mod tests {
 
     #[test]
     fn a_command_is_compared_and_hashed_as_its_text() {
-        let hasher = BuildHasherDefault::<DefaultHasher>::new();
-        assert_eq!(hasher.hash_one(Command::from("x=1")), hasher.hash_one("x=1"));
+        assert_eq!(FxBuildHasher.hash_one(Command::from("x=1")), FxBuildHasher.hash_one("x=1"));
         assert_eq!(Command::from("x=1"), Command::from("x=1"));
         assert_ne!(Command::from("x=1"), Command::from("x = 1"));
     }

@@ -1,6 +1,6 @@
 //! A joint configuration (Raft §6): two sets of voters, each of which must agree by a majority.
 
-use super::{Datum, NodeFacts, NodeSet, labels};
+use super::{Datum, NodeFacts, NodeNames, NodeSet, labels};
 
 /// C_old,new: the configuration of a cluster that is moving from one set of voters to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -51,8 +51,12 @@ impl JointConfiguration {
     }
 
     /// A short form, such as `n1–n3 + n3–n5`.
-    pub(crate) fn label(self) -> String {
-        format!("{} + {}", labels::short_value(&self.old.into()), labels::short_value(&self.new.into()))
+    pub(crate) fn label(self, names: &NodeNames) -> String {
+        format!(
+            "{} + {}",
+            labels::short_value(&self.old.into(), names),
+            labels::short_value(&self.new.into(), names)
+        )
     }
 }
 

@@ -12,9 +12,9 @@
 //!
 //! [`short_command`] makes these labels, [`short_value`] extends them to any value, and [`message_label`] labels a whole message.
 
-use super::members::{ListedMembers, MemberList};
+use super::members::{self, ListedMembers, MemberList};
 use super::store::{normalize_command, split_command};
-use super::{AnyEnvelope, Datum, Entries, NodeId, NodeSet, Profile, Store, UiText};
+use super::{AnyEnvelope, Command, Datum, Entries, NodeId, NodeNames, NodeSet, Profile, Store, UiText};
 use crate::util::text::{escape_controls, join, parse_number};
 
 pub use super::command::READ_PREFIX;
@@ -91,16 +91,16 @@ pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) 
 }
 
 /// Formats a value as briefly as possible. For log entries, only the last command is shown.
-pub fn short_value(value: &Datum) -> String {
+pub fn short_value(value: &Datum, names: &NodeNames) -> String {
     match value {
-        Datum::Text(text) => short_command(text),
+        Datum::Text(text) => short_command(text, names),
         Datum::Entries(entries) => match entries.last() {
-            Some(last) => entry_label(last.command.as_deref()),
+            Some(last) => entry_label(last.command.as_ref(), names),
             None => String::new(),
         },
-        Datum::Nodes(nodes) => format_nodes(*nodes),
+        Datum::Nodes(nodes) => format_nodes(*nodes, names),
         Datum::Store(store) => single_value_label(store).unwrap_or_else(|| value.to_string()),
-        _ => value.to_string(),
+        _ => names.text(value),
     }
 }
 
@@ -115,16 +115,16 @@ fn single_value_label(store: &Store) -> Option<String> {
 }
 
 /// Formats the command of a log entry. A membership change keeps its nodes: `members=n1+n2` is `members n1 → n2`.
-fn entry_label(text: Option<&str>) -> String {
+fn entry_label(text: Option<&Command>, names: &NodeNames) -> String {
     let Some(text) = text else { return String::from(NO_OP) };
     if describe_configuration(text).is_some() {
-        return escape_controls(text).replacen('=', " ", 1).replace('+', " → ");
+        return escape_controls(&names.text(text)).replacen('=', " ", 1).replace('+', " → ");
     }
-    short_command(text)
+    short_command(text, names)
 }
 
 /// Like [`short_value`], but a read is spelled out.
-pub(crate) fn value_in_sentence(value: &Datum) -> String {
+pub(crate) fn value_in_sentence(value: &Datum, names: &NodeNames) -> String {
     let command = match value {
         Datum::Text(text) => Some(text.clone()),
         Datum::Entries(entries) => {
@@ -135,14 +135,14 @@ pub(crate) fn value_in_sentence(value: &Datum) -> String {
 
     match command {
         Some(text) if text.starts_with(READ_PREFIX) => escape_controls(&text).into_owned(),
-        _ => short_value(value),
+        _ => short_value(value, names),
     }
 }
 
 /// Describes a command. A transfer between nodes gets its own text.
-pub fn describe_command(text: &str) -> UiText {
+pub fn describe_command(text: &str, names: &NodeNames) -> UiText {
     describe_transfer(text)
-        .unwrap_or_else(|| UiText::plain("picture.command").with("text", short_command(text)))
+        .unwrap_or_else(|| UiText::plain("picture.command").with("text", short_command(text, names)))
 }
 
 /// The senders or the receivers of a transfer, with their total amount.
@@ -177,9 +177,9 @@ pub(crate) fn describe_transfer(text: &str) -> Option<UiText> {
 
 /// Formats a command for a link or a log cell: `balance+=20` is `+20`, `socks+=1` is `socks +1`, and
 /// `read balance` is `read`.
-pub fn short_command(text: &str) -> String {
+pub fn short_command(text: &str, names: &NodeNames) -> String {
     // Long logs consist mostly of such commands, which need not be parsed.
-    if is_plain_assignment(text) {
+    if names.are_standard() && is_plain_assignment(text) {
         return text.into();
     }
 
@@ -188,10 +188,17 @@ pub fn short_command(text: &str) -> String {
         return if key == BALANCE_KEY { String::from("read") } else { format!("{key}?") };
     }
 
-    node_list_label(&text)
-        .or_else(|| joint_configuration_label(&text))
+    node_list_label(&text, names)
+        .or_else(|| joint_configuration_label(&text, names))
         .or_else(|| update_label(&text))
-        .unwrap_or_else(|| text.into_owned())
+        .unwrap_or_else(|| whole_command(&text, names))
+}
+
+/// A command that has no shorter label. A renamed list of members loses its `=`, because a [`Datum::Text`] in the form of
+/// a configuration would be renamed again.
+fn whole_command(command: &str, names: &NodeNames) -> String {
+    let renamed = members::renamed(command, NodeNames::STANDARD, names);
+    if renamed == command { command.into() } else { renamed.replacen('=', " ", 1) }
 }
 
 /// Whether a command is like `x=1`, and so is its own label.
@@ -201,16 +208,22 @@ fn is_plain_assignment(command: &str) -> bool {
 }
 
 /// Formats a command that assigns a list of nodes: `members=n1,n2,n3` is `n1–n3`.
-fn node_list_label(command: &str) -> Option<String> {
-    let (_, operator, value) = split_command(command)?;
+fn node_list_label(command: &str, names: &NodeNames) -> Option<String> {
+    let (key, operator, value) = split_command(command)?;
     if operator != '=' || !value.contains(',') || value.contains(char::is_whitespace) {
         return None;
     }
 
     let MemberList { voters, learners } = MemberList::parse(value)?;
 
-    let voters = format_nodes(voters);
-    Some(if learners.is_empty() { voters } else { format!("{voters}, learner {}", format_nodes(learners)) })
+    // In the value of any other key, the nodes are only what a client has typed.
+    let names = if members::PREFIX.strip_suffix('=') == Some(key) { names } else { NodeNames::STANDARD };
+    let voters = format_nodes(voters, names);
+    Some(if learners.is_empty() {
+        voters
+    } else {
+        format!("{voters}, learner {}", format_nodes(learners, names))
+    })
 }
 
 /// Formats the update of a named key: `socks*=2` is `socks ×2`. Returns `None` for a command that is best shown as it
@@ -243,19 +256,19 @@ pub(crate) fn describe_configuration(command: &str) -> Option<UiText> {
 }
 
 /// Formats the voters in Raft's entry for a joint configuration: `members=n1,n2,n3+n3,n4,n5` is `n1–n3+n3–n5`.
-fn joint_configuration_label(command: &str) -> Option<String> {
+fn joint_configuration_label(command: &str, names: &NodeNames) -> Option<String> {
     let ListedMembers { old, new } = ListedMembers::parse(command)?;
-    Some(format!("{}+{}", format_nodes(old?.voters), format_nodes(new.voters)))
+    Some(format!("{}+{}", format_nodes(old?.voters, names), format_nodes(new.voters, names)))
 }
 
 /// Formats a node set. Three or more consecutive nodes become a range such as `n1–n5`.
-fn format_nodes(nodes: NodeSet) -> String {
+fn format_nodes(nodes: NodeSet, names: &NodeNames) -> String {
     let nodes: Vec<NodeId> = nodes.iter().collect();
     // The pattern matches three or more nodes.
-    let [first, _, .., last] = nodes[..] else { return join(nodes, " ") };
+    let [first, _, .., last] = nodes[..] else { return names.join(nodes, " ") };
 
     let are_consecutive = last.index() - first.index() + 1 == nodes.len();
-    if are_consecutive { format!("{first}–{last}") } else { join(nodes, " ") }
+    if are_consecutive { names.join([first, last], "–") } else { names.join(nodes, " ") }
 }
 
 /// Whether the outcome of a reply is positive: it is neither false, 0, missing nor an empty list.

@@ -2,8 +2,9 @@
 //! a joint configuration.
 
 use super::store::normalize_command;
-use super::{Command, NodeId, NodeSet};
+use super::{Command, NodeId, NodeNames, NodeSet};
 use crate::util::text::join;
+use std::borrow::Cow;
 use std::fmt;
 
 /// Marks a command as a configuration.
@@ -78,6 +79,22 @@ impl ListedMembers {
     pub fn nodes(self) -> impl Iterator<Item = NodeId> {
         self.old.into_iter().chain([self.new]).flat_map(|list| list.voters.union(list.learners).iter())
     }
+}
+
+/// Rewrites the lists of a configuration from some names to others. Any other text stays as it is.
+pub(crate) fn renamed<'a>(command: &'a str, from: &NodeNames, to: &NodeNames) -> Cow<'a, str> {
+    if from == to || !is_change(command) {
+        return command.into();
+    }
+
+    let normalized = normalize_command(command);
+    let mut text = String::from(PREFIX);
+    for item in normalized[PREFIX.len()..].split_inclusive([',', SEPARATOR]) {
+        let name = item.trim_end_matches([',', SEPARATOR]).trim().trim_suffix(LEARNER);
+        let Some(node) = from.parse(name) else { return command.into() };
+        text += &item.replacen(name, to.of(node), 1);
+    }
+    text.into()
 }
 
 /// Whether a text asks for a change of the members, even with a list that is not valid.

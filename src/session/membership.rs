@@ -5,8 +5,10 @@
 
 use super::{CommandError, Listener, Session};
 use crate::catalog::Setup;
-use crate::model::members::MemberList;
-use crate::model::{Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeSet, UiText};
+use crate::model::members::{self, MemberList};
+use crate::model::{
+    Command, Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeNames, NodeSet, UiText,
+};
 use crate::sim::script::{MemberChange, ScriptCommand};
 
 /// The name of the option, the fact and the request for the list of members.
@@ -57,7 +59,32 @@ impl Session {
         };
 
         let list = Configuration::of(leader, &facts).list_after(change)?;
-        Ok(Event::Request(leader.id, format!("{MEMBERS}={list}").as_str().into()))
+        let command = Command::from(format!("{MEMBERS}={list}"));
+        Ok(Event::Request(leader.id, self.command_for_leader(&self.names().text(&command))))
+    }
+
+    /// Gives the members in a request the names that a leader knows.
+    pub(super) fn with_standard_members(&self, command: ScriptCommand) -> ScriptCommand {
+        match command {
+            ScriptCommand::Event(Event::Request(node, typed)) if typed.is_change_of_members() => {
+                Event::Request(node, self.command_for_leader(&typed)).into()
+            }
+            other => other,
+        }
+    }
+
+    /// The command that a leader gets for one with the user's names.
+    ///
+    /// Without the option `members`, only names such as `n0` make a list a configuration. Any other is a write to the key
+    /// `members`, and saved runs rely on that.
+    fn command_for_leader(&self, typed: &str) -> Command {
+        let option = self.setup.profile().options.iter().find(|option| option.name == MEMBERS);
+        let has_option = option.is_some_and(|option| self.cluster().config().option_number(option).is_some());
+        let allows_joint = true;
+        if !has_option && !members::looks_like_configuration(typed, allows_joint) {
+            return typed.into();
+        }
+        Command::from(&*members::renamed(typed, self.names(), NodeNames::STANDARD))
     }
 
     /// Replays the whole run with an additional node, which is not a member yet.

@@ -7,7 +7,7 @@ use super::Session;
 use super::show::view_named;
 use crate::catalog;
 use crate::expr::CompiledExpr;
-use crate::model::{Diagnostic, ErrorKind};
+use crate::model::{Diagnostic, ErrorKind, NodeId};
 use crate::sim::parse::canonical_verb;
 use crate::util::text::parse_number;
 
@@ -48,7 +48,8 @@ impl Session {
         // A question, a view or a node.
         let is_question = ["why", "why-not"].contains(&first);
         let is_view = view_named(&words.join("-")).is_some();
-        let begins_with_node = first.parse().is_ok_and(|node| self.facts().node(node).is_some());
+        let begins_with_node =
+            self.names().parse(first).is_some_and(|node| self.facts().node(node).is_some());
         if is_question || is_view || (begins_with_node && is_one_word) {
             return Some(format!("show {line}"));
         }
@@ -77,7 +78,7 @@ impl Session {
 
         // An assignment such as `x=1`, or an expression.
         if key.is_some() && is_one_word && !line.contains("==") {
-            return Some(format!("write n1 {line}"));
+            return Some(format!("write {} {line}", self.names().of(NodeId::FIRST)));
         }
         if !is_one_word && CompiledExpr::new(line, profile, self.setup.config.nodes).is_ok() {
             return Some(format!("expect {line}"));

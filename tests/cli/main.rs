@@ -49,6 +49,7 @@ mod measure;
 mod missions;
 mod mistakes;
 mod moved_tasks;
+mod node_names;
 mod outputs;
 mod page;
 mod play_sentences;

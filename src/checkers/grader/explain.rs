@@ -11,7 +11,7 @@ use super::cases::{is_failure, violation};
 use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED_RULE_TEXT;
-use crate::model::{Datum, Profile, Reason, labels};
+use crate::model::{Datum, NodeNames, Profile, Reason, labels};
 use crate::sim::Step;
 use crate::util::text::join;
 use serde_json::{Map, Value};
@@ -169,7 +169,7 @@ fn format_field((name, value): (&String, &Value)) -> String {
 fn format_entry(fields: &Map<String, Value>) -> Option<String> {
     let term = fields.get("term")?;
     let command = fields.get("command")?.as_str().unwrap_or(NOTHING);
-    Some(format!("t{term} {}", labels::short_command(command)))
+    Some(format!("t{term} {}", labels::short_command(command, NodeNames::STANDARD)))
 }
 
 /// Formats an object that consists of a number and a node.

@@ -25,7 +25,7 @@ pub fn draw(
     while lab.advance_transition(LAB_FRAME) {
         lab.swap_with_transition();
         for (language, frames) in &mut films {
-            frames.push(time, renderer.lab(lab, language.catalog()));
+            frames.push(time, renderer.lab(lab, &lab.catalog(*language)));
         }
         lab.swap_with_transition();
         time += SLIDE_FRAME_MS;
@@ -33,12 +33,13 @@ pub fn draw(
 
     // Screen readers get the description of a lesson's page that shows everything.
     let history = lab.session.history();
-    let parts = ShownParts::new(Visibility::all(lab.facts.profile, lab.facts.config.nodes));
+    let everything = Visibility::all(lab.facts.profile, lab.facts.config.nodes);
+    let parts = ShownParts::new(Visibility { names: lab.facts.names.clone(), ..everything });
     let (still, states) = parts.animate(history, (history.cursor(), history.cursor()), &|_| usize::MAX);
 
     let mut pictures = BTreeMap::new();
     for (language, frames) in films {
-        let catalog = language.catalog();
+        let catalog = &lab.catalog(language);
         let svg =
             image(slide::AREA, &renderer.lab(lab, catalog), &alt_text(&still.start, &states[0], catalog));
         pictures.insert(

@@ -14,7 +14,7 @@ use crate::cli::report::{self, Failure};
 use crate::cli::script::LineReader;
 use crate::explain::step::{Explanation, StepDescriber, StepDescription};
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{NodeNamesGuard, UiText};
+use crate::model::{NodeNames, UiText};
 use crate::session::{CommandError, Session, describe};
 use crate::sim::Step;
 use crate::sim::history::MomentId;
@@ -40,6 +40,8 @@ const MAX_TITLE_COLUMNS: usize = 50;
 
 #[derive(Default)]
 struct Slide {
+    /// What its run calls the nodes.
+    names: NodeNames,
     /// The paragraphs of the caption.
     remarks: Vec<String>,
     /// Whether the caption is still that of the previous slide.
@@ -91,8 +93,6 @@ pub fn sheet(
     let is_trace = lines.is_trace();
     let mut session = lines.start(None, &ClusterArguments::default())?;
     report::notices(&lines.notice, catalog);
-    // While this guard lives, nodes are printed with the names that a trace gives them.
-    let _names = NodeNamesGuard::new(session.recorded_names());
 
     // Of a trace, only the steps around the first wrong one are shown.
     let recording = if is_trace { session.setup().recording.clone() } else { None };
@@ -288,7 +288,12 @@ impl Deck<'_> {
     /// Adds a slide that shows the lab as it is now.
     fn add(&mut self, slide: Slide) {
         let pictures = lab_picture::draw(&mut self.lab, &self.languages, self.renderer);
-        self.slides.push(Slide { pictures, origin: self.lab.origin(), ..slide });
+        self.slides.push(Slide {
+            pictures,
+            names: self.lab.session.names().clone(),
+            origin: self.lab.origin(),
+            ..slide
+        });
     }
 
     fn into_sheet(self, title: &str) -> Sheet {
@@ -322,7 +327,8 @@ impl Slide {
     }
 
     /// The template's values for the text below the caption. Several events are summed up, and listed only on request.
-    fn text(&self, catalog: &'static MessageCatalog) -> Value {
+    fn text(&self, catalog: &MessageCatalog) -> Value {
+        let catalog = &catalog.with_names(&self.names);
         let mut events: Vec<String> = self.steps.iter().map(|step| step.paragraph(catalog)).collect();
         let only_event = if events.len() == 1 { events.pop() } else { None };
         // A single command is explained in full, and a phase as briefly as in the lab.

@@ -1,7 +1,7 @@
 //! The words of a lesson's story, which let a board show who asks for what: `you: deposit $20` instead of `+20`.
 
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{Facts, NodeFacts, labels};
+use crate::model::{Facts, NodeFacts, NodeNames, labels};
 use crate::util::text::distinct;
 use std::sync::Arc;
 
@@ -44,7 +44,7 @@ pub(crate) struct StoryRequest {
 impl LessonStory {
     /// The label of a story's request that reads a key.
     pub fn label_of_read(key: &str) -> String {
-        labels::short_command(&format!("{}{key}", labels::READ_PREFIX))
+        labels::short_command(&format!("{}{key}", labels::READ_PREFIX), NodeNames::STANDARD)
     }
 
     pub fn request(&self, label: &str) -> Option<&StoryRequest> {
@@ -71,7 +71,7 @@ impl LessonStory {
         let newest_first =
             (1..=log.last_index()).rev().filter_map(|index| log.entry(index)?.command.as_deref());
         let mut tiles: Vec<String> = newest_first
-            .map(labels::short_command)
+            .map(|command| labels::short_command(command, NodeNames::STANDARD))
             .filter(|label| self.request(label).is_none_or(|request| request.has_tile))
             .take(MAX_TILES)
             .collect();

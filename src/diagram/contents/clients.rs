@@ -2,7 +2,7 @@
 
 use super::{Client, RECENT_REQUESTS};
 use crate::diagram::show;
-use crate::model::{Facts, NodeId, NodeSet, Request, RequestStatus};
+use crate::model::{Facts, NodeId, NodeNames, NodeSet, Request, RequestStatus};
 use std::cmp::Reverse;
 
 /// The number of nodes whose latest requests are shown in any case.
@@ -10,7 +10,7 @@ const RECENT_NODES: usize = 2;
 
 /// The clients of the [`shown_requests`].
 pub(super) fn shown(facts: &Facts) -> Vec<Client> {
-    shown_requests(facts).into_iter().map(client).collect()
+    shown_requests(facts).into_iter().map(|request| client(request, &facts.names)).collect()
 }
 
 /// The latest request to each of the last nodes that received one, newest last. That of another node stays while it
@@ -46,12 +46,12 @@ fn latest_by_node(facts: &Facts) -> Vec<(NodeId, &Request)> {
     sendings.into_iter().map(|(_, node, request)| (node, request)).collect()
 }
 
-fn client(request: &Request) -> Client {
+fn client(request: &Request, names: &NodeNames) -> Client {
     let status_key = match request.status {
         RequestStatus::Pending => "diagram.client-waits",
         RequestStatus::Refused(_) => "diagram.client-refused",
         RequestStatus::Acknowledged(_) => "diagram.client-told",
         RequestStatus::Unknown => "diagram.client-unknown",
     };
-    Client { node: request.node, command: show::request(request), status_key }
+    Client { node: request.node, command: show::request(request, names), status_key }
 }

@@ -1,6 +1,6 @@
 //! How exported diagrams write a text: shortened, in ASCII, in a column, and in Mermaid.
 
-use crate::model::{MAX_NODES, NodeId};
+use crate::model::NodeNames;
 use crate::util::text::{clip, escape_controls};
 use crate::util::text_layout::width;
 
@@ -8,13 +8,12 @@ use crate::util::text_layout::width;
 const MAX_WORD_CHARS: usize = 24;
 
 /// Shortens the long values in a text, so that one of them does not widen a whole figure.
-pub(crate) fn with_short_values(text: &str) -> String {
+pub(crate) fn with_short_values(text: &str, names: &NodeNames) -> String {
     let is_separator = |ch: char| " ，。；：、".contains(ch);
     let mut shortened = String::new();
     for piece in text.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
-        let is_name =
-            || NodeId::all(MAX_NODES).any(|node| word.trim_end_matches([',', ':']) == node.to_string());
+        let is_name = || names.parse(word.trim_end_matches([',', ':'])).is_some();
         let short = clip(word, MAX_WORD_CHARS);
         shortened += if short == word || is_name() { word } else { &short };
         shortened += &piece[word.len()..];

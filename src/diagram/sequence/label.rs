@@ -26,7 +26,7 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
     }
     let text = match &step.event {
         Event::Request(_, command) => {
-            UiText::plain("sequence.request").with("text", Tile::label(Some(command)))
+            UiText::plain("sequence.request").with("text", Tile::named_label(Some(command), catalog.names()))
         }
         Event::Read(_, key, _) => UiText::plain("sequence.read").with("text", key.clone()),
         Event::Retry(number, _) => UiText::plain("sequence.retry").with("number", *number),
@@ -40,7 +40,8 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
 pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> String {
     let Some(text) = catalog_label(message, catalog) else {
         // A protocol of another crate may have no labels.
-        let text = format!("{} {}", message.kind().paper_name, describe::message_contents(message));
+        let text =
+            format!("{} {}", message.kind().paper_name, describe::message_contents(message, catalog.names()));
         return clip(&escape_controls(text.trim_end()), MAX_CHARS).into_owned();
     };
 
@@ -59,7 +60,7 @@ pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) ->
 /// The label that the catalog has for a message, if it has one.
 fn catalog_label(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> Option<String> {
     // The argument `kind` is the catalog key of the label. The catalog returns a missing key as its own text.
-    let mut values = about_message(message).arguments;
+    let mut values = about_message(message, catalog.names()).arguments;
     let (_, key) = values.iter().find(|(name, _)| *name == "kind")?;
     let key = key.to_string();
     if catalog.get(&key) == key {

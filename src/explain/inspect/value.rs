@@ -37,9 +37,10 @@ impl<'a> ValueWriter<'a> {
             Datum::Nothing => self.none(),
             Datum::Nodes(nodes) if nodes.is_empty() => self.none(),
             Datum::PerNode(numbers) if numbers.iter().next().is_none() => self.none(),
-            Datum::PerNode(numbers) => {
-                join(numbers.iter().map(|(node, number)| format!("{node}:{number}")), " ")
-            }
+            Datum::PerNode(numbers) => join(
+                numbers.iter().map(|(node, number)| format!("{}:{number}", self.catalog.names().of(node))),
+                " ",
+            ),
             Datum::Keyword(key) => self.catalog.get(key).into(),
             Datum::Entries(entries) => self.entries(entries),
             Datum::Commands(log) => self.entries(&log.slice(0, log.last_index())),
@@ -54,9 +55,9 @@ impl<'a> ValueWriter<'a> {
             Datum::Record(parts) => match &parts[..] {
                 [("ballot", ballot), ("value", value)] => format!("{} ({ballot})", self.slot(value)),
                 [("index", _), ("term", _)] => self.catalog.fill("inspect.snapshot-end", parts),
-                _ => value.to_string(),
+                _ => self.catalog.names().text(value),
             },
-            _ => value.to_string(),
+            _ => self.catalog.names().text(value),
         }
     }
 

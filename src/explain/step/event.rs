@@ -14,7 +14,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::store::is_unsupported_update;
 use crate::model::{
     AdminCommand, AnyEnvelope, Ballot, Command, Datum, Event, Link, LinkSelection, MessageKind, NodeFacts,
-    NodeSet, PartitionGroups, Profile, TimeRange, UiText, Violation, labels,
+    NodeNames, NodeSet, PartitionGroups, Profile, TimeRange, UiText, Violation, labels,
 };
 use crate::protocol::classify::{ReplyKind, is_rejection};
 use crate::sim::history::MomentId;
@@ -70,7 +70,7 @@ pub(super) fn statement(step: &Step) -> Statement {
                 UiText::plain("event.partition-in-two").with("one", first).with("other", second);
         } else if groups.len() > 2 {
             let text = UiText::plain("event.partition-in-many").with("count", groups.len());
-            statement.wording = text.with("groups", PartitionGroups(groups).to_string());
+            statement.wording = text.with("groups", step.names.text(&PartitionGroups(groups)));
         }
     }
     // A menu offers a bug by its title, and the status line shows its name.
@@ -110,7 +110,7 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
         // The remaining event with a message is its delivery.
         _ => ("account.arrives", Weight::Ignored),
     };
-    let mut statement = Statement::new(UiText::new(key, sentence_values(message)), weight);
+    let mut statement = Statement::new(UiText::new(key, sentence_values(message, &step.names)), weight);
 
     if let Some(noun) = reply_noun(message) {
         statement.set("kind", String::from(noun));
@@ -232,7 +232,7 @@ fn text_of_step(step: &Step) -> UiText {
     {
         return change;
     }
-    text(&step.event, None, reference_catalog())
+    text(&step.event, None, &reference_catalog().with_names(&step.names))
 }
 
 /// The text for a request that only adds voters, or only removes some.
@@ -277,7 +277,9 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
             usual.with("ballot", Ballot { round: *round, proposer: *node })
         }
         Event::Cut(link) => about_link(if link.is_two_way { "event.cut-both" } else { "event.cut" }, *link),
-        Event::Partition(groups) => UiText::plain("event.partition").with("groups", groups.to_string()),
+        Event::Partition(groups) => {
+            UiText::plain("event.partition").with("groups", catalog.names().text(groups))
+        }
         Event::Heal(Some(link)) => {
             about_link(if link.is_two_way { "event.heal-link-both" } else { "event.heal-link" }, *link)
         }
@@ -287,15 +289,15 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
         Event::SetTimeouts(_, Some(span)) => usual.with("time", range_in_prose(*span)),
         Event::SetTimeouts(node, None) => UiText::plain("event.timeouts-usual").with("node", *node),
         Event::InjectBug(bug) | Event::FixBug(bug) => usual.with("name", String::from(bug.name)),
-        Event::Deliver(_) => with_article(with_message(usual, message), catalog),
-        _ => with_message(usual, message),
+        Event::Deliver(_) => with_article(with_message(usual, message, catalog.names()), catalog),
+        _ => with_message(usual, message, catalog.names()),
     }
 }
 
 /// Replaces the arguments of a text with those that describe a message, if there is one.
-fn with_message(text: UiText, message: Option<&dyn AnyEnvelope>) -> UiText {
+fn with_message(text: UiText, message: Option<&dyn AnyEnvelope>, names: &NodeNames) -> UiText {
     match message {
-        Some(message) => UiText { arguments: sentence_values(message), ..text },
+        Some(message) => UiText { arguments: sentence_values(message, names), ..text },
         None => text,
     }
 }
@@ -343,9 +345,11 @@ fn built_in_profile(message: &dyn AnyEnvelope) -> Option<&'static Profile> {
 }
 
 /// Refers to a message by its sender, label, receiver and number.
-pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
+pub fn about_message(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
     let label = match built_in_profile(message) {
-        Some(profile) => labels::message_label(message, profile, false, &labels::value_in_sentence),
+        Some(profile) => {
+            labels::message_label(message, profile, false, &|value| labels::value_in_sentence(value, names))
+        }
         None => UiText::plain(message.kind().script_name),
     };
 
@@ -359,8 +363,8 @@ pub fn about_message(message: &dyn AnyEnvelope) -> UiText {
 }
 
 /// The values that describe a message in a full sentence, where some labels have a longer form.
-fn sentence_values(message: &dyn AnyEnvelope) -> Vec<(&'static str, Datum)> {
-    let mut values = about_message(message).arguments;
+fn sentence_values(message: &dyn AnyEnvelope, names: &NodeNames) -> Vec<(&'static str, Datum)> {
+    let mut values = about_message(message, names).arguments;
     for (name, value) in &mut values {
         // For a built-in protocol, `kind` is the catalog key of the label, whose longer form ends in `-whole`.
         if *name == "kind" && built_in_profile(message).is_some() {
@@ -390,7 +394,7 @@ pub(crate) fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
 
     let mut labels_and_receivers = Vec::new();
     for message in &step.sent {
-        let text = UiText::new("event.sent", sentence_values(&**message));
+        let text = UiText::new("event.sent", sentence_values(&**message, &step.names));
         labels_and_receivers.push((catalog.format(&with_article(text, catalog)), message.to()));
     }
 

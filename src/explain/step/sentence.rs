@@ -9,6 +9,7 @@ use super::Weight;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::overview::Tone;
 use crate::model::{Datum, NodeSet, UiText};
+use std::borrow::Cow;
 
 /// The arguments that may name several nodes, if a wording prints them as a list.
 const NODE_ARGUMENTS: [&str; 4] = ["node", "from", "to", "names"];
@@ -85,7 +86,7 @@ impl Sentence {
     /// takes the wording whose key ends in `-narrow`, if there is one.
     #[cfg(feature = "screen")]
     pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
-        let catalog = catalog.language.with_detail(false).catalog();
+        let catalog = &catalog.without_detail();
         let fits = |text: &String| crate::util::text_layout::width(text) <= columns;
         let whole = self.clause(catalog);
         if fits(&whole) {
@@ -131,8 +132,8 @@ impl Sentence {
     }
 
     /// The catalog to render with. A sentence about several steps leaves out the details.
-    fn catalog<'a>(&self, catalog: &'a MessageCatalog) -> &'a MessageCatalog {
-        if self.is_shared { catalog.language.with_detail(false).catalog() } else { catalog }
+    fn catalog<'a>(&self, catalog: &'a MessageCatalog) -> Cow<'a, MessageCatalog> {
+        if self.is_shared { Cow::Owned(catalog.without_detail()) } else { Cow::Borrowed(catalog) }
     }
 
     fn with_addition(&self, text: String, catalog: &MessageCatalog) -> String {

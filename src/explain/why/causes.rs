@@ -92,7 +92,7 @@ impl CausalHistory<'_> {
             && let Some(route) = route
             && (since..step_number).contains(&route.sent_in_step)
         {
-            let description = about_message(message);
+            let description = about_message(message, &step.names);
             links.push(CausalLink {
                 cause: route.sent_in_step,
                 effect: step_number,

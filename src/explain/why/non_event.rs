@@ -11,7 +11,8 @@ use super::inquiry::Inquiry;
 use super::subject::need_index;
 use super::{WhyAnswer, health};
 use crate::model::{
-    Datum, Diagnostic, Event, Facts, NodeFacts, NodeId, Obstacle, QuestionArgument, UiText, WhyNot,
+    Datum, Diagnostic, Event, Facts, Named, NodeFacts, NodeId, NodeNames, Obstacle, QuestionArgument, UiText,
+    WhyNot, display_with_standard_names,
 };
 use crate::protocol::classify::effective_timer;
 use crate::sim::parse::{CommandWords, Grammar, Word, error_at, expect_rest};
@@ -29,10 +30,10 @@ pub enum NonEvent {
     Command(ScriptCommand),
 }
 
-impl fmt::Display for NonEvent {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Named for NonEvent {
+    fn write_named(&self, names: &NodeNames, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (question, values) = match self {
-            NonEvent::Command(line) => return line.fmt(f),
+            NonEvent::Command(line) => return line.write_named(names, f),
             NonEvent::Question(question, values) => (question, values),
         };
 
@@ -42,12 +43,14 @@ impl fmt::Display for NonEvent {
             match value {
                 Datum::Nothing => {}
                 Datum::Text(text) => write!(f, " {text}")?,
-                value => write!(f, " {value}")?,
+                value => write!(f, " {}", names.show(value))?,
             }
         }
         Ok(())
     }
 }
+
+display_with_standard_names!(NonEvent);
 
 impl NonEvent {
     /// The protocol's question with this name, if it has one.
@@ -57,7 +60,7 @@ impl NonEvent {
     }
 
     /// The question as a sentence.
-    pub fn question_text(&self) -> UiText {
+    pub fn question_text(&self, names: &NodeNames) -> UiText {
         match self {
             NonEvent::Question(question, values) if !lacks_node(values) => {
                 // The actual value follows the arguments.
@@ -66,7 +69,7 @@ impl NonEvent {
                 let values = names.zip(values.iter().cloned()).collect();
                 UiText::new(question.text_key(), values)
             }
-            _ => UiText::plain("why-not.ask-line").with("line", self.to_string()),
+            _ => UiText::plain("why-not.ask-line").with("line", names.text(self)),
         }
     }
 

@@ -9,7 +9,7 @@
 use super::action::ExplainedAction;
 use super::{CausalHistory, NonEvent, Subject, WhyAnswer, merge};
 use crate::explain::step::StepDescription;
-use crate::model::{Facts, MessageId, NodeId, UiText};
+use crate::model::{Facts, MessageId, NodeId, NodeNames, UiText};
 use crate::sim::history::History;
 
 mod actions;
@@ -66,6 +66,11 @@ pub struct Focus {
 }
 
 impl Question {
+    /// Asks why something has not happened.
+    fn why_not(non_event: NonEvent, names: &NodeNames) -> Question {
+        Question::new(non_event.question_text(names), Part::WhyNot(non_event))
+    }
+
     fn new(text: UiText, part: Part) -> Question {
         Question { text, parts: vec![part] }
     }
@@ -115,12 +120,6 @@ impl From<ExplainedAction> for Question {
             Question::new(action.question, Part::Action { step: action.step, answer: action.answer });
         question.parts.extend(silence);
         question
-    }
-}
-
-impl From<NonEvent> for Question {
-    fn from(non_event: NonEvent) -> Question {
-        Question::new(non_event.question_text(), Part::WhyNot(non_event))
     }
 }
 
@@ -178,7 +177,9 @@ impl<'a> Survey<'a> {
         others.extend(clients.waiting);
         others.extend(clients.abandoned);
         others.extend(self.about_orphaned_entry());
-        others.extend(self.open.iter().cloned().map(Question::from));
+        others.extend(
+            self.open.iter().cloned().map(|non_event| Question::why_not(non_event, &self.facts.names)),
+        );
         others.extend(self.about_recent_actions());
         others.extend(self.about_rival_values());
         others.extend(self.about_elections());

@@ -203,7 +203,8 @@ impl Inquiry<'_, '_> {
         let Some((number, message)) = sent(self.past, |message| message.id() == id) else {
             return Err(Diagnostic::from_key("why.no-message").with("message", id.to_string()));
         };
-        let sending = about_message(&*message).reworded("why.message-sent");
+        let sending =
+            about_message(&*message, self.past.history.cluster().names()).reworded("why.message-sent");
 
         let mut answer = WhyAnswer::new(sending.with("moment", number).with("is", "")).with_evidence(number);
         answer.add_sentences(MessageFate::of(id, number, self.past).answer(self.past).sentences);

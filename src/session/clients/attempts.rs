@@ -110,7 +110,7 @@ impl AttemptRow {
         } else if labels::describe_configuration(command).is_some() {
             catalog.fill("clients.subject", &[("command", command.into())])
         } else {
-            labels::short_command(command)
+            labels::short_command(command, catalog.names())
         };
         clip(&label, MAX_COMMAND_CHARS).into_owned()
     }

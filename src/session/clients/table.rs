@@ -151,7 +151,7 @@ fn cells_of(row: &AttemptRow, facts: &Facts, catalog: &MessageCatalog) -> Cells 
     [
         format!("{mark} {}", row.number),
         row.request_label(catalog),
-        row.node().to_string(),
+        facts.names.of(row.node()).into(),
         row.attempt.sent_at.step.to_string(),
         knowledge,
         row.actual_outcome(catalog).unwrap_or_default(),

@@ -7,7 +7,8 @@ use super::{Completer, Suggestion};
 use crate::catalog::{PROTOCOLS, shown_name};
 use crate::explain::why::{NonEvent, StateLocation};
 use crate::model::{
-    AnyEnvelope, AnyInFlight, InjectedBug, MessageId, NodeFacts, NodeId, NodeSet, PartitionGroups, UiText,
+    AnyEnvelope, AnyInFlight, InjectedBug, MessageId, NodeFacts, NodeId, NodeNames, NodeSet, PartitionGroups,
+    UiText,
 };
 use crate::session::describe;
 use crate::session::show::{VIEWS, displayed_view_name};
@@ -139,7 +140,7 @@ impl Completer<'_> {
     /// For `force`: each node as the only member of its cluster.
     fn single_member_configurations(&self) -> Choices<'_> {
         let nodes = self.facts.nodes.iter();
-        Box::new(nodes.map(|node| suggest_node(node).followed_by(&format!(" members={}", node.id))))
+        Box::new(nodes.map(|node| suggest_node(node).followed_by(&format!(" members={}", node.name()))))
     }
 
     /// For `ballot`: each node with the lowest round that it may use.
@@ -156,7 +157,7 @@ impl Completer<'_> {
     fn transfers(&self) -> Choices<'_> {
         Box::new(self.links().filter_map(|(from, to)| {
             let target = self.facts.node(to)?;
-            Some(Suggestion::new(format!("{from}>{to}"), about_node(target)))
+            Some(Suggestion::new(self.route(from, to), about_node(target)))
         }))
     }
 
@@ -171,20 +172,26 @@ impl Completer<'_> {
 
     fn all_nodes_as_members(&self) -> Choices<'_> {
         let nodes: NodeSet = self.facts.config.node_ids().collect();
-        Box::new(iter::once(Suggestion::new(nodes.to_string(), UiText::plain("fact.node.members"))))
+        Box::new(iter::once(Suggestion::new(
+            self.facts.names.text(&nodes),
+            UiText::plain("fact.node.members"),
+        )))
     }
 
     /// The node that `add` would create, unless the cluster has its maximum size.
     fn next_node(&self) -> Choices<'_> {
         let next = NodeId::new(self.facts.config.nodes + 1);
-        Box::new(next.into_iter().map(|node| Suggestion::new(node.to_string(), UiText::plain("line.add"))))
+        Box::new(
+            next.into_iter()
+                .map(|node| Suggestion::new(self.facts.names.of(node), UiText::plain("line.add"))),
+        )
     }
 
     /// Nodes that are down, each with earlier moments whose disk could be restored.
     fn backups(&self) -> Choices<'_> {
         let down = self.facts.nodes.iter().filter(|node| !node.up);
         Box::new(down.flat_map(move |node| {
-            self.recent_moments().map(move |moment| self.suggest_moment(moment).preceded_by(node.id))
+            self.recent_moments().map(move |moment| self.suggest_moment(moment).preceded_by(node.name()))
         }))
     }
 
@@ -209,7 +216,10 @@ impl Completer<'_> {
                 AddressStyle::Number => MessageSelector::Id(message.id()),
                 AddressStyle::Route => MessageSelector::Route { from, to, kind: Some(message.kind()), nth },
             };
-            Some(Suggestion::new(address.to_string(), about_message(in_flight)))
+            Some(Suggestion::new(
+                self.facts.names.text(&address),
+                about_message(in_flight, &self.facts.names),
+            ))
         }))
     }
 
@@ -234,7 +244,7 @@ impl Completer<'_> {
         let mut suggestions = Vec::new();
         for (timer, due) in &node.timers {
             let about = UiText::plain("complete.timer").with("time", *due);
-            let suggestion = Suggestion::new(format!("{} {timer}", node.id), about);
+            let suggestion = Suggestion::new(format!("{} {timer}", node.name()), about);
 
             let choices = self.session.cluster().timeout_choices(timer);
             if choices.is_empty() {
@@ -242,7 +252,7 @@ impl Completer<'_> {
                 continue;
             }
             for choice in choices.iter() {
-                suggestions.push(suggestion.clone().followed_by(&format!(" {choice}")));
+                suggestions.push(suggestion.clone().followed_by(&format!(" {}", node.names.of(choice))));
             }
         }
         suggestions
@@ -250,17 +260,26 @@ impl Completer<'_> {
 
     fn links_to_cut(&self) -> impl Iterator<Item = Suggestion> {
         let intact = self.links().filter(|(from, to)| !self.facts.is_cut(*from, *to));
-        intact.map(|(from, to)| suggest_link("complete.cut", from, to))
+        intact.map(|(from, to)| self.suggest_link("complete.cut", from, to))
     }
 
     fn links_to_heal(&self) -> impl Iterator<Item = Suggestion> {
         let cut = self.links().filter(|(from, to)| self.facts.is_cut(*from, *to));
-        cut.map(|(from, to)| suggest_link("complete.heal", from, to))
+        cut.map(|(from, to)| self.suggest_link("complete.heal", from, to))
+    }
+
+    fn suggest_link(&self, key: &'static str, from: NodeId, to: NodeId) -> Suggestion {
+        Suggestion::new(self.route(from, to), UiText::plain(key).with("from", from).with("to", to))
+    }
+
+    /// A link as a command names it: `n1>n2`.
+    fn route(&self, from: NodeId, to: NodeId) -> String {
+        self.facts.names.join([from, to], ">")
     }
 
     /// For `slow`: first the slow links, to end their delay, and then every node and link with an example of a delay.
     fn delays(&self) -> Choices<'_> {
-        let slow_links = self.facts.slow_links.iter().map(|((from, to), _)| format!("{from}>{to}"));
+        let slow_links = self.facts.slow_links.iter().map(|((from, to), _)| self.route(*from, *to));
         let restored = slow_links.map(|link| suggest_slow("complete.slow-no-more", link));
 
         let targets = self.nodes().chain(self.links_to_cut()).chain(self.links_to_heal());
@@ -277,7 +296,10 @@ impl Completer<'_> {
 
         Box::new(config.node_ids().map(|node| {
             let groups = PartitionGroups(vec![iter::once(node).collect(), config.others(node).collect()]);
-            Suggestion::new(groups.to_string(), UiText::plain("complete.alone").with("node", node))
+            Suggestion::new(
+                self.facts.names.text(&groups),
+                UiText::plain("complete.alone").with("node", node),
+            )
         }))
     }
 
@@ -314,7 +336,7 @@ impl Completer<'_> {
     fn suggest_moment(&self, id: MomentId) -> Suggestion {
         let about = match self.session.history().moment(id) {
             Some(moment) => UiText::plain("complete.moment")
-                .with("line", moment.command.to_string())
+                .with("line", self.facts.names.text(&moment.command))
                 .with("time", moment.time),
             None => UiText::plain("complete.start"),
         };
@@ -343,7 +365,7 @@ impl Completer<'_> {
         for field in self.facts.profile.why_fields() {
             for node in &self.facts.nodes {
                 let about = StateLocation::Field(node.id, field.whole()).text(Some(node));
-                subjects.push(Suggestion::new(format!("{} {}", field.why_name, node.id), about));
+                subjects.push(Suggestion::new(format!("{} {}", field.why_name, node.name()), about));
             }
         }
         for node in &self.facts.nodes {
@@ -366,7 +388,7 @@ impl Completer<'_> {
         let mut entries = Vec::new();
         for index in (1..=last_index).rev().take(MAX_RECENT) {
             let about = StateLocation::Field(node.id, log.index(index)).text(Some(node));
-            entries.push(Suggestion::new(format!("entry {} {index}", node.id), about));
+            entries.push(Suggestion::new(format!("entry {} {index}", node.name()), about));
         }
         entries
     }
@@ -375,8 +397,12 @@ impl Completer<'_> {
     fn why_not_questions(&self) -> Choices<'_> {
         let questions =
             self.facts.nodes.iter().flat_map(|node| NonEvent::applicable(&self.facts, Some(node.id)));
-        let suggestions = questions
-            .map(|question| Suggestion::new(format!("why-not {question}"), question.question_text()));
+        let suggestions = questions.map(|question| {
+            Suggestion::new(
+                format!("why-not {}", self.facts.names.show(&question)),
+                question.question_text(&self.facts.names),
+            )
+        });
 
         let mut seen = BTreeSet::new();
         Box::new(suggestions.filter(move |suggestion| seen.insert(suggestion.text.clone())))
@@ -425,11 +451,7 @@ fn loss_rates() -> Choices<'static> {
 }
 
 fn suggest_node(node: &NodeFacts) -> Suggestion {
-    Suggestion::new(node.id.to_string(), about_node(node))
-}
-
-fn suggest_link(key: &'static str, from: NodeId, to: NodeId) -> Suggestion {
-    Suggestion::new(format!("{from}>{to}"), UiText::plain(key).with("from", from).with("to", to))
+    Suggestion::new(node.name(), about_node(node))
 }
 
 /// Suggests a node or a link for `slow`, with a description that repeats it.
@@ -451,9 +473,9 @@ fn suggest_view(name: &'static str) -> Suggestion {
     if name == "why-not" { suggestion.unfinished() } else { suggestion }
 }
 
-fn about_message(in_flight: &AnyInFlight) -> UiText {
+fn about_message(in_flight: &AnyInFlight, names: &NodeNames) -> UiText {
     let key = if in_flight.held { "complete.held" } else { "complete.message" };
-    let contents = describe::message_contents(&*in_flight.message);
+    let contents = describe::message_contents(&*in_flight.message, names);
     UiText::plain(key).with("message", in_flight.message.id().to_string()).with("contents", contents)
 }
 

@@ -47,7 +47,7 @@ impl Session {
 /// the extent of the search and the pending requests.
 fn describe(report: &SearchReport, now: &Facts, later: Option<&Facts>, catalog: &MessageCatalog) -> String {
     let mut output = vec![report.answer(catalog)];
-    output.extend(report.commands.iter().map(|line| format!("  {line}")));
+    output.extend(report.commands.iter().map(|line| format!("  {}", catalog.names().show(line))));
     let Some(later) = later else { return lines(output) };
 
     output.extend(lasting_doubt(now, later).iter().map(|text| catalog.format(text)));

@@ -13,7 +13,7 @@ use std::cell::Cell;
 impl<P: Protocol> Cluster<P> {
     /// Notes in `step` how its node has changed since `before`, and which guarantees that violates.
     pub(super) fn record_change(&mut self, before: NodeFacts, step: &mut Step) {
-        let after = self.host(before.id).facts();
+        let after = self.host(before.id).facts(&self.names);
         let violations = if step.is_inconclusive() {
             // A recorded step that seems to break a rule may only follow a restart that the trace omits. The node gets
             // the benefit of the doubt, and is judged as if it had been down.
@@ -37,7 +37,7 @@ impl<P: Protocol> Cluster<P> {
         let read_other_nodes = Cell::new(false);
         let others = || {
             read_other_nodes.set(true);
-            self.nodes.iter().filter(|host| host.id != after.id).map(|host| host.facts()).collect()
+            self.nodes.iter().filter(|host| host.id != after.id).map(|host| host.facts(&self.names)).collect()
         };
         let change = NodeChange { event, quorum: self.config.quorum(), before, after, others: &others };
 

@@ -6,7 +6,7 @@
 
 use super::nodes::{Host, START_TIME};
 use super::{Cluster, InitialFields};
-use crate::model::{BugSet, Config, Diagnostic, NodeId, NodeSet, SafetyHistory};
+use crate::model::{BugSet, Config, Diagnostic, NodeId, NodeNames, NodeSet, SafetyHistory};
 use crate::protocol::{self, Effect, Effects, PlantError, Protocol, World};
 use crate::sim::network::Network;
 use std::sync::Arc;
@@ -66,6 +66,7 @@ impl<P: Protocol> Cluster<P> {
             depth: 0,
             checks_guarantees: true,
             read_other_nodes: false,
+            names: NodeNames::default(),
             recording: None,
             program: None,
             sandbox: None,
@@ -136,7 +137,7 @@ impl<P: Protocol> Cluster<P> {
     /// that state in one step.
     fn check_initial_state(&mut self, id: NodeId, world: World) {
         let new_node = P::boot(id, P::Disk::default(), &mut Effects::new(id, None, world));
-        let after = self.host(id).facts();
+        let after = self.host(id).facts(&self.names);
         let is_up = true;
         let before = protocol::facts(id, is_up, after.timers.clone(), new_node.into());
         self.check_guarantees(None, &before, &after);

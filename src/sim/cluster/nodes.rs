@@ -9,7 +9,7 @@
 //! the node. Its host then holds the disk only while the node is being replaced, as in a crash.
 
 use super::Cluster;
-use crate::model::{Config, NodeFacts, NodeId, TimeRange, Timer};
+use crate::model::{Config, NodeFacts, NodeId, NodeNames, TimeRange, Timer};
 use crate::protocol::external::{ProgramDisk, Stimulus};
 use crate::protocol::{self, Effect, Effects, Protocol, World};
 use crate::sim::{Step, schedule};
@@ -87,9 +87,9 @@ impl<P: Protocol> Host<P> {
     }
 
     /// Returns the observable state of the node.
-    pub fn facts(&self) -> NodeFacts {
+    pub fn facts(&self, names: &NodeNames) -> NodeFacts {
         let facts = protocol::facts(self.id, self.up, self.armed_timers().collect(), self.node.clone());
-        NodeFacts { paused: self.paused_at.is_some(), ..facts }
+        NodeFacts { names: names.clone(), paused: self.paused_at.is_some(), ..facts }
     }
 
     /// Iterates over the armed timers, each with its deadline.

@@ -5,12 +5,19 @@
 //! arrives. The cluster adds the first kind to the network just in time, and drops the second kind at once.
 
 use super::Cluster;
-use crate::model::{BrokenAssumption, Event, MessageAction, NodeId};
+use crate::model::{BrokenAssumption, Event, MessageAction, NodeId, NodeNames};
 use crate::protocol::{Effect, Effects, Protocol, RecordedRun};
 use crate::sim::Step;
 use std::sync::Arc;
 
 impl<P: Protocol> Cluster<P> {
+    /// Makes the cluster's facts name the nodes in this way. No node learns of it.
+    #[must_use]
+    pub fn with_names(mut self, names: &NodeNames) -> Self {
+        self.names = names.clone();
+        self
+    }
+
     /// Makes the cluster replay a recorded run, starting from its initial state.
     #[must_use]
     pub fn with_recording(mut self, recording: Arc<dyn RecordedRun<P>>) -> Self {
@@ -24,7 +31,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Gives a node the state in which the recording begins, if it has one, and checks the guarantees.
     fn load_initial_state(&mut self, id: NodeId, recording: &dyn RecordedRun<P>) {
-        let before = self.host(id).facts();
+        let before = self.host(id).facts(&self.names);
         let mut out = Effects::new(id, None, self.world());
 
         let host = self.host_mut(id);
@@ -38,7 +45,7 @@ impl<P: Protocol> Cluster<P> {
             }
         }
 
-        let after = host.facts();
+        let after = self.host(id).facts(&self.names);
         self.check_guarantees(None, &before, &after);
     }
 

@@ -64,7 +64,7 @@ impl StoredJournal {
     pub fn standing(&self, newer_journals: &[StoredJournal]) -> Standing {
         // Only a replay would tell which of the journal's runs is the current one.
         let grammars: Vec<Grammar> =
-            self.protocols().into_iter().map(|profile| Grammar { profile, nodes: MAX_NODES }).collect();
+            self.protocols().into_iter().map(|profile| Grammar::new(profile, MAX_NODES)).collect();
 
         // The oldest of them has the fewest further commands to parse.
         let mut continuations = newer_journals.iter().rev().filter_map(|newer| newer.commands_after(self));

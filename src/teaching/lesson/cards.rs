@@ -6,7 +6,7 @@
 use super::format::{CHAPTERS, Lesson, Level};
 use super::read::read_as;
 use crate::i18n::Language;
-use crate::model::{NodeNamesGuard, RunFormat};
+use crate::model::RunFormat;
 use crate::util::source_files::is_source;
 use include_dir::{Dir, include_dir};
 use serde::Deserialize;
@@ -177,9 +177,6 @@ impl LessonCard {
     }
 
     fn parse_lesson(&self) -> Arc<Lesson> {
-        // The lab of a recorded run may be open, and have its own names for the nodes.
-        let _standard_names = NodeNamesGuard::new(None);
-
         // Built-in lessons are written for the newest format, so no other needs to be tried.
         match read_as(self.file, RunFormat::CURRENT) {
             (Some(lesson), problems) if problems.is_empty() => Arc::new(lesson),

@@ -12,8 +12,8 @@
 use super::cards::{LessonCard, card};
 use super::course;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::UiText;
 use crate::model::lookalike::fold_to_ascii;
+use crate::model::{NodeNames, UiText};
 use postings::Index;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -100,9 +100,15 @@ static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
 pub(crate) struct ItemIndex {
     alphabetic: Option<Index>,
     chinese: Option<Index>,
+    names: NodeNames,
 }
 
 impl ItemIndex {
+    /// An index of items that call the nodes by these names.
+    pub fn with_names(names: &NodeNames) -> ItemIndex {
+        ItemIndex { names: names.clone(), ..ItemIndex::default() }
+    }
+
     /// Searches the lessons and these items, which must be the same in every call. The best match comes first.
     pub fn search<T>(
         &mut self,
@@ -113,7 +119,9 @@ impl ItemIndex {
         let is_chinese = query.contains(words::is_chinese);
         let document = |item: &T| -> Document {
             let languages = Language::all().filter(|language| (*language == Language::Zh) == is_chinese);
-            languages.flat_map(|language| describe(item, language.catalog())).collect()
+            languages
+                .flat_map(|language| describe(item, &language.catalog().with_names(&self.names)))
+                .collect()
         };
 
         let index = if is_chinese { &mut self.chinese } else { &mut self.alphabetic };

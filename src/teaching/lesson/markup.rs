@@ -244,7 +244,7 @@ const BEFORE_CELL: Style =
 
 impl Text {
     /// Parses a text. `numbers` names the search numbers that it may use. Errors carry a column.
-    pub fn parse(source: &str, grammar: Grammar, numbers: &[&str]) -> Result<Text, Diagnostic> {
+    pub fn parse(source: &str, grammar: &Grammar, numbers: &[&str]) -> Result<Text, Diagnostic> {
         check_source(source)?;
 
         let (placeholders, markdown) = extract_placeholders(source, grammar, numbers)?;
@@ -463,7 +463,7 @@ fn column(text: &str, byte: usize) -> usize {
 /// Compiles each `{{ … }}`. Returns the placeholders, and the text with a padded stand-in in place of each.
 fn extract_placeholders(
     source: &str,
-    grammar: Grammar,
+    grammar: &Grammar,
     numbers: &[&str],
 ) -> Result<(Vec<Placeholder>, String), Diagnostic> {
     let mut gaps = Vec::new();
@@ -498,7 +498,7 @@ fn extract_placeholders(
 }
 
 /// Parses the content of a placeholder.
-fn read_insert(content: &str, grammar: Grammar, numbers: &[&str]) -> Result<PlaceholderContent, Diagnostic> {
+fn read_insert(content: &str, grammar: &Grammar, numbers: &[&str]) -> Result<PlaceholderContent, Diagnostic> {
     if let Some(name) = call_argument("key", content) {
         return Ok(PlaceholderContent::Key(action_name(name)));
     }

@@ -158,7 +158,7 @@ impl LessonReader {
 
         Ok(LessonReader {
             file,
-            grammar: Grammar { profile: setup.profile(), nodes: setup.config.nodes },
+            grammar: Grammar::new(setup.profile(), setup.config.nodes),
             setup,
             languages: Vec::new(),
             counts: BTreeMap::new(),

@@ -60,7 +60,7 @@ pub fn page_count(state: &State) -> usize {
 
 /// The rows for the keys of the screen behind the help. Outside the lab, keys with the same description share a row.
 pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     if let Screen::Lab(lab) = state.screens.below_help() {
         return lab_rows(state, lab, false);
     }
@@ -85,7 +85,7 @@ pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
 }
 
 fn lab_rows(state: &State, lab: &Lab, is_short: bool) -> Vec<HelpRow> {
-    let mut rows = footer::help_rows(state, lab, state.catalog(), is_short);
+    let mut rows = footer::help_rows(state, lab, &state.named_catalog(), is_short);
     rows.extend(toolbar_row(state));
     rows
 }

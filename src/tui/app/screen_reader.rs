@@ -21,7 +21,7 @@ use crate::tui::widgets::tracker;
 
 /// All lines of the current screen. Only new ones need to be read out.
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     let mut lines = match (state.screens.top(), state.screens.lab()) {
         (Screen::Help(_), _) => return help::key_rows(state).iter().map(help_line).collect(),
         (Screen::Overlay(overlay), Some(lab)) => overlay.screen_reader_lines(lab, catalog),
@@ -51,7 +51,7 @@ fn help_line(row: &HelpRow) -> String {
 }
 
 /// The details of the selected statement or exam question, or else the selected item of the list.
-fn home_lines(state: &State, catalog: &'static MessageCatalog) -> Vec<String> {
+fn home_lines(state: &State, catalog: &MessageCatalog) -> Vec<String> {
     if state.home.filter.is_none() {
         match state.home.open {
             Some(STATEMENTS) => return sheet_lines(&article::details(state)),

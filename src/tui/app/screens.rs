@@ -8,7 +8,6 @@
 //! home                  always there
 //! ```
 
-use crate::model::set_node_names;
 use crate::tui::lab::Lab;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lesson::LessonScreen;
@@ -58,25 +57,18 @@ pub struct Screens {
     open: Vec<Screen>,
 }
 
-/// The node names of a run must not outlive its lab.
-impl Drop for Screens {
-    fn drop(&mut self) {
-        set_node_names(None);
-    }
-}
-
 /// Defines the two methods that find a kind of screen anywhere in the stack.
 macro_rules! finders {
     ($variant:ident, $state:ty, $find:ident, $find_mut:ident) => {
         pub fn $find(&self) -> Option<&$state> {
-            self.stack().iter().find_map(|screen| match screen {
+            self.open.iter().find_map(|screen| match screen {
                 Screen::$variant(state) => Some(state.as_ref()),
                 _ => None,
             })
         }
 
         pub fn $find_mut(&mut self) -> Option<&mut $state> {
-            self.stack_mut().iter_mut().find_map(|screen| match screen {
+            self.open.iter_mut().find_map(|screen| match screen {
                 Screen::$variant(state) => Some(state.as_mut()),
                 _ => None,
             })
@@ -90,27 +82,6 @@ impl Screens {
     finders!(Tradeoffs, Tradeoffs, tradeoffs, tradeoffs_mut);
     finders!(Lab, Lab, lab, lab_mut);
     finders!(Overlay, Overlay, overlay, overlay_mut);
-
-    /// The open screens. Every access also installs the lab's node names, so that whatever handles input, advances time
-    /// or draws will print and parse the nodes of a recorded run by their own names.
-    fn stack(&self) -> &[Screen] {
-        self.install_node_names();
-        &self.open
-    }
-
-    /// Makes this thread use the node names of the lab's run, or `n1`, `n2` and so on if it has none.
-    fn install_node_names(&self) {
-        let names = self.open.iter().find_map(|screen| match screen {
-            Screen::Lab(lab) => lab.session.recorded_names(),
-            _ => None,
-        });
-        set_node_names(names);
-    }
-
-    fn stack_mut(&mut self) -> &mut [Screen] {
-        self.install_node_names();
-        &mut self.open
-    }
 
     /// The index of the visible page of the help, if it is open.
     pub fn help(&self) -> Option<usize> {
@@ -134,7 +105,7 @@ impl Screens {
 
     /// Like [`full`](Self::full), but `None` for the home screen.
     pub fn full_mut(&mut self) -> Option<&mut Screen> {
-        self.stack_mut().iter_mut().rfind(|screen| screen.level() <= Level::Lab)
+        self.open.iter_mut().rfind(|screen| screen.level() <= Level::Lab)
     }
 
     /// The screen that the lab was opened from, or would be.
@@ -144,12 +115,12 @@ impl Screens {
 
     /// The topmost screen that is not above this level.
     fn topmost_up_to(&self, limit: Level) -> &Screen {
-        self.stack().iter().rfind(|screen| screen.level() <= limit).unwrap_or(&Screen::Home)
+        self.open.iter().rfind(|screen| screen.level() <= limit).unwrap_or(&Screen::Home)
     }
 
     /// The lab and its overlay, if the overlay is on top.
     pub fn lab_and_overlay(&mut self) -> Option<(&mut Lab, &mut Overlay)> {
-        match self.stack_mut() {
+        match &mut self.open[..] {
             [.., Screen::Lab(lab), Screen::Overlay(overlay)] => Some((lab, overlay)),
             _ => None,
         }
@@ -157,7 +128,7 @@ impl Screens {
 
     /// The lab and the lesson that it was opened from.
     pub fn lesson_and_lab(&mut self) -> Option<(&mut LessonScreen, &mut Lab)> {
-        match self.stack_mut() {
+        match &mut self.open[..] {
             [Screen::Lesson(lesson), Screen::Lab(lab), ..] => Some((lesson, lab)),
             _ => None,
         }
@@ -187,7 +158,7 @@ impl Screens {
 
     /// Removes the screen on a level and everything above it.
     fn close(&mut self, level: Level) -> Option<Screen> {
-        let index = self.stack().iter().position(|screen| screen.level() == level)?;
+        let index = self.open.iter().position(|screen| screen.level() == level)?;
         let closed = self.open.drain(index..).next();
         self.tell_lab_if_covered();
         closed

@@ -31,7 +31,7 @@ pub struct Toolbar {
 impl Toolbar {
     /// The buttons of the current screen.
     pub fn of(state: &State) -> Toolbar {
-        let catalog = state.catalog();
+        let catalog = &state.named_catalog();
         let is_main_list = state.is_home() && binding_of(state, "esc").is_none();
         let home = Item::button("home", catalog.get("keys.home"), (!is_main_list).then_some(UiCommand::Home));
         let share = Item::button("share", catalog.get("browser.share"), [UiCommand::Share]);
@@ -71,7 +71,7 @@ fn returns_elsewhere(state: &State) -> bool {
 }
 
 fn back_and_forward(state: &State) -> Vec<Item> {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     let back = |key| key_button(state, "back", key, "keys.back");
     let main = |key, otherwise| Item { look: Look::Main, ..key_button(state, "next", key, otherwise) };
 
@@ -107,7 +107,7 @@ fn back_and_forward(state: &State) -> Vec<Item> {
 }
 
 fn other_actions(state: &State) -> Vec<Item> {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     match state.screens.below_help() {
         Screen::Lab(lab) => {
             let mut actions = view::touch::node_actions(lab, catalog);
@@ -123,5 +123,5 @@ fn other_actions(state: &State) -> Vec<Item> {
 
 /// The button for a key. While the key does nothing, it is disabled and shows the catalog entry `otherwise`.
 fn key_button(state: &State, name: &str, key: &'static str, otherwise: &str) -> Item {
-    Item::bound(name, binding_of(state, key), otherwise, state.catalog())
+    Item::bound(name, binding_of(state, key), otherwise, &state.named_catalog())
 }

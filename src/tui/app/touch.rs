@@ -37,7 +37,7 @@ pub fn panel(state: &State) -> Panel {
 }
 
 fn top_panel(state: &State) -> Panel {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     let context = state.screens.lab().map(|lab| Context { theme: state.theme, catalog, lab });
     let mut panel = match (state.screens.top(), context) {
         (Screen::Help(_), _) => return other_actions(state),
@@ -60,7 +60,7 @@ fn top_panel(state: &State) -> Panel {
 
 /// The menu that takes the place of the help: the actions without a button of their own, and the settings.
 fn other_actions(state: &State) -> Panel {
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     let mut panel =
         Panel { title: catalog.get("browser.more").into(), page: "more".into(), ..Panel::default() };
 
@@ -107,7 +107,7 @@ pub fn render(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
 fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
     let area = buffer.area;
     let theme = state.theme;
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
     let mut painter = Painter::new(buffer, theme, catalog);
     painter.clear(area, theme.background);
 

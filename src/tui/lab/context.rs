@@ -58,6 +58,7 @@ pub(super) fn draw_scrolled(
 #[derive(Clone, Copy, Debug)]
 pub struct Context<'a> {
     pub theme: Theme,
-    pub catalog: &'static MessageCatalog,
+    /// The texts, with the names of the run's nodes.
+    pub catalog: &'a MessageCatalog,
     pub lab: &'a Lab,
 }

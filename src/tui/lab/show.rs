@@ -59,7 +59,7 @@ impl Lab {
             self.searches.view = Some(view);
             return WorkStatus::Running;
         };
-        self.print(result.map(|print| print(view.language.catalog())));
+        self.print(result.map(|print| print(&self.catalog(view.language))));
         WorkStatus::Finished
     }
 

@@ -42,7 +42,7 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         ..Panel::default()
     };
     if screen.has_colored_names() {
-        panel.node_colors = text::node_colors(view::shown_diagram(screen), state.theme);
+        panel.node_colors = text::node_colors(view::shown_diagram(screen), state.theme, catalog.names());
     }
 
     let next = next_button(state, screen);

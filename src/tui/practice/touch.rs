@@ -62,7 +62,7 @@ fn add_case(panel: &mut Panel, state: &State, practice: &Practice) {
     let catalog = state.catalog();
     let mistake = practice.mistake();
     if let Some(mistake) = mistake {
-        panel.node_colors = text::node_colors(mistake.playback.frame().diagram, state.theme);
+        panel.node_colors = text::node_colors(mistake.playback.frame().diagram, state.theme, catalog.names());
     }
 
     let shows_other_case = mistake.is_some_and(|mistake| mistake.other_case().is_some());

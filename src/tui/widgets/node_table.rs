@@ -242,7 +242,7 @@ impl<'a> TableView<'a> {
             painter.put(line, (line.x, line.y), theme.glyphs.selected, theme.text);
         }
 
-        let name = cut(&row.id.to_string(), columns.saturating_sub(1), theme.glyphs.more);
+        let name = cut(painter.catalog.names().of(row.id), columns.saturating_sub(1), theme.glyphs.more);
         let style = if row.up { theme.strong } else { theme.dim };
         if self.selected == Some(row.id) {
             painter.write((line.x, line.y), &format!("[{name}]"), line.width + 1, style);
@@ -254,7 +254,7 @@ impl<'a> TableView<'a> {
     /// Chooses the state columns that fit beside the grid's share of the width, by their priority.
     fn place_columns(&self, painter: &Painter<'_>, table_width: u16) -> ColumnChoice<'a> {
         let gap = if table_width < NARROW { 1 } else { 2 };
-        let longest_name = paint::widest(self.rows().map(|row| row.id.to_string()));
+        let longest_name = paint::widest(self.rows().map(|row| painter.catalog.names().of(row.id)));
         // A closing bracket must not touch the first column.
         let name_gap = if self.selected.is_some() { 2 } else { gap };
         let name_width = (1 + longest_name + name_gap).min(usize::from(table_width) / 3);

@@ -318,7 +318,7 @@ impl Writer<'_> {
             spans.extend([
                 Span::raw(" "),
                 Span::styled(
-                    format!(" {voter} "),
+                    format!(" {} ", self.catalog.names().of(*voter)),
                     theme.candidate_tile(round.hue, round.rival_status).bold(),
                 ),
             ]);

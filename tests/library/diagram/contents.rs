@@ -5,7 +5,7 @@ use synod::diagram::animation::AnimationStart;
 use synod::diagram::contents::Diagram;
 use synod::diagram::{Animation, Visibility, change, chart, show};
 use synod::i18n::Language;
-use synod::model::Distribution;
+use synod::model::{Distribution, NodeNames};
 use synod::session::Session;
 
 /// A run, and what its diagrams show.
@@ -167,13 +167,16 @@ fn only_the_requested_fields_and_nodes_are_shown() {
 #[test]
 fn a_command_label_omits_a_long_key_name() {
     let said = ["balance+=20", "balance*=2", "balance=100", "x=1", "Momo", "socks+=1"];
-    assert_eq!(said.map(show::short_command), ["+20", "×2", "100", "x=1", "Momo", "socks +1"]);
+    assert_eq!(
+        said.map(|command| show::short_command(command, NodeNames::STANDARD)),
+        ["+20", "×2", "100", "x=1", "Momo", "socks +1"]
+    );
 }
 
 #[test]
 fn an_assignment_is_shown_as_it_was_typed() {
     for typed in ["pays=Paris", "价格=3", "价=3", "größe=1", "城市=北京", "max_size=2"] {
-        assert_eq!(show::short_command(typed), typed);
+        assert_eq!(show::short_command(typed, NodeNames::STANDARD), typed);
     }
 }
 

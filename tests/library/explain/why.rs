@@ -8,6 +8,7 @@ use synod::catalog::{Setup, protocol};
 use synod::explain::why::non_event::NonEvent;
 use synod::explain::why::{CausalHistory, Subject, WhyAnswer};
 use synod::i18n::{Language, MessageCatalog};
+use synod::model::NodeNames;
 use synod::session::Session;
 use synod::sim::parse::CommandWords;
 use synod::sim::script::LocatedText;
@@ -300,7 +301,10 @@ fn a_proposal_is_as_old_as_its_value_and_names_its_origin() {
     ]);
     let open = NonEvent::applicable(&adopted.facts(), None);
     let asked = open.iter().find(|question| question.to_string() == "propose n3 Y").unwrap();
-    assert_eq!(Language::En.catalog().format(&asked.question_text()), "Why did n3 propose X and not Y?");
+    assert_eq!(
+        Language::En.catalog().format(&asked.question_text(NodeNames::STANDARD)),
+        "Why did n3 propose X and not Y?"
+    );
     let answer = why_not(&adopted, "propose n3 Y");
     let mut past = CausalHistory::new(adopted.history());
     assert_eq!(answer.sentences[0].key, "rule.because.paxos.adopt-highest");

@@ -209,7 +209,7 @@ fn told(step: &Step) -> String {
     let message = step
         .message
         .as_ref()
-        .map_or(String::new(), |message| format!(" {}", describe::message_address(&**message)));
+        .map_or(String::new(), |message| format!(" {}", describe::message_address(&**message, &step.names)));
     let lost = step.describe_drop().map_or(String::new(), |lost| format!(" {}", lost.key));
     let time = if step.time > 0 { format!(" @{}ms", step.time) } else { String::new() };
     let mut text = format!("{}{time} {}{message}{lost}\n", step.number, step.event);
@@ -225,7 +225,7 @@ fn told(step: &Step) -> String {
     }
     if !step.sent.is_empty() {
         let sent: Vec<String> =
-            step.sent.iter().map(|message| describe::message_address(&**message)).collect();
+            step.sent.iter().map(|message| describe::message_address(&**message, &step.names)).collect();
         text.push_str(&format!("  -> {}\n", sent.join(", ")));
     }
     for (told, _) in &step.acknowledged {

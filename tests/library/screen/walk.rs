@@ -38,7 +38,7 @@ mod phases;
 mod rounds;
 mod rule;
 mod status;
-mod sweep;
+pub mod sweep;
 mod tracker;
 mod trail;
 mod user;

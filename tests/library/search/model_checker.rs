@@ -153,7 +153,7 @@ fn clients_send_meaningful_requests() {
     ] {
         let setup = setup(protocol, &[]);
         let mut bounds = bounds(&setup, &[]);
-        search::set_option(&mut bounds, row.0, row.1, setup.profile(), 3).unwrap();
+        search::set_option(&mut bounds, row.0, row.1, setup.profile(), 3, setup.names()).unwrap();
         let (search, _) = run(&setup, until, &bounds, 1, 50_000);
         let found = search.commands().iter().map(ToString::to_string).collect::<Vec<_>>();
         assert_eq!(found, [line]);

@@ -2,7 +2,7 @@
 
 use synod::catalog::{self, PROTOCOLS, Setup};
 use synod::i18n::Language;
-use synod::model::NodeId;
+use synod::model::{NodeId, NodeNames};
 use synod::search::parse::describe_bounds;
 use synod::search::{Bounds, Granularity, SearchRequest, as_options, dead_end_bounds, default_bounds, parse};
 
@@ -36,7 +36,7 @@ fn an_expression_and_its_bounds_are_separated() {
         }
     );
     // The written form can be parsed again.
-    let written = as_options(&asked.bounds_to_try[0], profile);
+    let written = as_options(&asked.bounds_to_try[0], profile, NodeNames::STANDARD);
     assert_eq!(raft(&format!("true {written}")).unwrap().bounds_to_try, asked.bounds_to_try);
 }
 

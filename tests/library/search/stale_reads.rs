@@ -26,7 +26,7 @@ fn sought(mode: &str, options: &[&str], limits: &[(&'static str, &str)]) -> (Sea
 fn seek(run: &Session, limits: &[(&'static str, &str)]) -> Search {
     let mut bounds: Bounds = search::default_bounds_from(run.cluster());
     for (name, value) in limits {
-        search::set_option(&mut bounds, name, value, run.setup().profile(), 3).unwrap();
+        search::set_option(&mut bounds, name, value, run.setup().profile(), 3, run.names()).unwrap();
     }
     let mut search = Search::new(run.cluster(), STALE, &bounds, 2).unwrap();
     while search.progress().end.is_none() {

@@ -9,7 +9,7 @@ use synod::teaching::lesson::markup::{Block, Text, plain};
 use toml::Spanned;
 
 fn read(source: &str) -> Result<Text, Diagnostic> {
-    Text::parse(source, session("raft", &[]).grammar(), &[])
+    Text::parse(source, &session("raft", &[]).grammar(), &[])
 }
 
 fn filled(source: &str, lines: &[&str]) -> Vec<Block> {

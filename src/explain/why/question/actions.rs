@@ -110,7 +110,7 @@ impl Survey<'_> {
         let id = self.focus.message?;
         let message =
             self.facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == id)?;
-        let text = about_message(message).reworded("question.message");
+        let text = about_message(message, &self.facts.names).reworded("question.message");
 
         let step = message.sent_in_step();
         let part = match self.past.explain_step(step) {

@@ -160,9 +160,14 @@ impl Survey<'_> {
         let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), Part::Winners)];
         for node in self.facts.nodes.iter().filter(|node| node.status.activity != Activity::Leading) {
             let arguments = vec![Datum::from(node.id)];
-            questions.extend(NonEvent::named("lead", arguments.clone(), self.facts).map(Question::from));
+            questions.extend(
+                NonEvent::named("lead", arguments.clone(), self.facts)
+                    .map(|non_event| Question::why_not(non_event, &self.facts.names)),
+            );
 
-            let Some(mut win) = NonEvent::named("win", arguments, self.facts).map(Question::from) else {
+            let Some(mut win) = NonEvent::named("win", arguments, self.facts)
+                .map(|non_event| Question::why_not(non_event, &self.facts.names))
+            else {
                 continue;
             };
             if !can_win(&self.past, node.id) {

@@ -92,7 +92,10 @@ impl Survey<'_> {
     /// Participants that do not know the outcome of a transaction. The coordinator is covered by its client.
     pub(super) fn about_doubt(&self) -> Vec<Question> {
         let coordinator = self.facts.newest_leader().map(|node| Datum::from(node.id));
-        let questions = self.open_named("outcome").cloned().map(Question::from);
+        let questions = self
+            .open_named("outcome")
+            .cloned()
+            .map(|non_event| Question::why_not(non_event, &self.facts.names));
         questions.filter(|question| Some(question.text.argument("node")) != coordinator).collect()
     }
 
@@ -137,7 +140,9 @@ impl Survey<'_> {
             &["append", "commit", "decide", "apply"]
         };
         let open = names.iter().flat_map(|word| self.open_named(word));
-        let questions = super::grouped(open.cloned().map(Question::from).collect());
+        let questions = super::grouped(
+            open.cloned().map(|non_event| Question::why_not(non_event, &self.facts.names)).collect(),
+        );
 
         let about_node = questions.iter().find(|question| is_about(question, node));
         about_node.or(questions.first()).cloned()

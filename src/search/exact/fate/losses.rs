@@ -3,7 +3,7 @@
 use super::entries::node_has_request;
 use super::{Fate, Fates};
 use crate::model::overview::{LostEntry, Observation, Tile, Tone};
-use crate::model::{Datum, NodeSet, Request, UiText};
+use crate::model::{Datum, NodeNames, NodeSet, Request, UiText};
 use crate::protocol::{multi_paxos::MultiPaxos, passive::Passive, raft::Raft};
 use crate::search::exact::runs_protocol;
 
@@ -28,14 +28,13 @@ impl Fates<'_> {
         // In Paxos, a client may be told another value than its own.
         let confirmed = &request.reply()?.result.command;
         let text = match self.of(request, &request.last_attempt(), false)? {
-            Fate::Lost => return Some(lost_write("observed.lost".into(), request)),
+            Fate::Lost => return Some(lost_write("observed.lost".into(), request, &self.facts.names)),
             Fate::MissingAt(node) => UiText::plain("observed.missing").with("node", node),
-            Fate::Contradicted(other) => {
-                UiText::plain("observed.contradicted").with("other", Tile::label(other.as_deref()))
-            }
+            Fate::Contradicted(other) => UiText::plain("observed.contradicted")
+                .with("other", Tile::named_label(other.as_deref(), &self.facts.names)),
             _ => return None,
         };
-        Some(Observation { nodes: self.holders(request), ..loss(text, confirmed) })
+        Some(Observation { nodes: self.holders(request), ..loss(text, confirmed, &self.facts.names) })
     }
 
     /// A write without a reply that can no longer succeed, and has no doomed entry to show it.
@@ -48,8 +47,13 @@ impl Fates<'_> {
 
         let fate = self.of(request, &request.last_attempt(), false)?;
         let has_vanished = fate == Fate::NeverCommits && self.holders(request).is_empty();
-        has_vanished
-            .then(|| lost_write(UiText::plain("observed.vanished").with("node", request.node), request))
+        has_vanished.then(|| {
+            lost_write(
+                UiText::plain("observed.vanished").with("node", request.node),
+                request,
+                &self.facts.names,
+            )
+        })
     }
 
     /// The nodes whose log has the entry of a request.
@@ -65,21 +69,25 @@ impl Fates<'_> {
 fn stale_read(request: &Request) -> Option<Observation> {
     let value = request.reply().filter(|_| request.is_stale_read)?.result.value.clone();
     let key = if value == Datum::Nothing { "observed.empty-read" } else { "observed.stale-read" };
-    Some(loss(UiText::plain(key).with("node", request.node).with("value", value), &request.command))
+    Some(loss(
+        UiText::plain(key).with("node", request.node).with("value", value),
+        &request.command,
+        NodeNames::STANDARD,
+    ))
 }
 
-fn lost_write(text: UiText, request: &Request) -> Observation {
+fn lost_write(text: UiText, request: &Request, names: &NodeNames) -> Observation {
     let command = request.reply().map_or(&request.command, |reply| &reply.result.command);
     let entry = LostEntry {
         index: request.ticket.index,
-        text: Tile::entry_text(Some(command)),
+        text: Tile::entry_text(Some(command), names),
         was_confirmed: request.reply().is_some(),
     };
-    Observation { lost_entry: Some(entry), ..loss(text, command) }
+    Observation { lost_entry: Some(entry), ..loss(text, command, names) }
 }
 
-fn loss(text: UiText, command: &str) -> Observation {
-    let text = text.with("name", Tile::label(Some(command)));
+fn loss(text: UiText, command: &str, names: &NodeNames) -> Observation {
+    let text = text.with("name", Tile::named_label(Some(command), names));
     Observation {
         text,
         tone: Tone::Bad,

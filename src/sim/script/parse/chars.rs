@@ -1,6 +1,6 @@
 //! Characters that remember their column, so that an error in a tidied command can point at what the user typed.
 
-use crate::model::NodeId;
+use crate::model::NodeNames;
 use crate::model::lookalike::fold_keeping_column;
 
 /// A character of a command.
@@ -37,10 +37,10 @@ pub(super) fn text(chars: &[Char]) -> String {
 }
 
 /// Replaces lookalikes and capitals. The name that a node has in a recorded run keeps its capitals.
-pub(super) fn folded(chars: &[Char]) -> Vec<Char> {
+pub(super) fn folded(chars: &[Char], names: &NodeNames) -> Vec<Char> {
     let mut folded = Vec::new();
     for word in chars.split_inclusive(|typed| ends_name(typed.ch)) {
-        let is_node = text(word).trim_end_matches(ends_name).parse::<NodeId>().is_ok();
+        let is_node = names.parse(text(word).trim_end_matches(ends_name)).is_some();
         for ascii in word.iter().flat_map(|typed| typed.to_ascii()) {
             folded.push(if is_node { ascii } else { ascii.lowercase() });
         }

@@ -9,7 +9,7 @@ use super::words::{CommandWords, Word, bad_argument, error_at, expect_rest, list
 use crate::model::id::MAX_ROUND;
 use crate::model::{
     AdminCommand, Diagnostic, ErrorKind, Event, InjectedBug, Link, LinkSelection, MessageId, MessageKind,
-    NodeId, NodeSet, PartitionGroups, Profile, ReadMode, TimeRange, UiText,
+    NodeId, NodeNames, NodeSet, PartitionGroups, Profile, ReadMode, TimeRange, UiText,
 };
 use crate::protocol::plant;
 use crate::sim::script::{MessageAction, MessageSelector, Routes, ScriptCommand};
@@ -20,18 +20,25 @@ const TIMER_ALIASES: [(&str, &str); 3] =
     [("failover", "takeover"), ("vote", "patience"), ("inquiry", "inquire")];
 
 /// The context that determines which words are valid.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Grammar {
     /// The protocol, which defines message types, timers and injected bugs.
     pub profile: &'static Profile,
     /// The number of nodes.
     pub nodes: u8,
+    /// What the nodes are called.
+    pub names: NodeNames,
 }
 
 impl Grammar {
+    /// The grammar of a cluster whose nodes have the standard names.
+    pub fn new(profile: &'static Profile, nodes: u8) -> Grammar {
+        Grammar { profile, nodes, names: NodeNames::default() }
+    }
+
     /// Parses a word as a node of this cluster.
     pub fn parse_node(&self, word: Word<'_>) -> Result<NodeId, Diagnostic> {
-        parse_node(word.text, self.nodes).map_err(|error| error.at_column(word.column))
+        parse_node(word.text, self.nodes, &self.names).map_err(|error| error.at_column(word.column))
     }
 
     /// Parses the next word as a node of this cluster.
@@ -303,7 +310,7 @@ impl Grammar {
         let missing = self.nodes_except(seen);
         if !missing.is_empty() {
             return Err(Diagnostic::from_key("error.no-group")
-                .with("node", missing.to_string())
+                .with("node", self.names.text(&missing))
                 .with("groups", argument.text.to_string())
                 .at_column(argument.column));
         }
@@ -376,8 +383,8 @@ fn is_link(word: Word<'_>) -> bool {
 }
 
 /// Parses a node name in a cluster of this size.
-pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
-    if let Some(node) = name.parse().ok().or_else(|| NodeId::from_exam_name(name))
+pub fn parse_node(name: &str, nodes: u8, names: &NodeNames) -> Result<NodeId, Diagnostic> {
+    if let Some(node) = names.parse(name).or_else(|| NodeId::from_exam_name(name))
         && node.number() <= nodes
     {
         return Ok(node);
@@ -386,7 +393,7 @@ pub fn parse_node(name: &str, nodes: u8) -> Result<NodeId, Diagnostic> {
     let last_node = NodeId::all(nodes).next_back();
     let error =
         Diagnostic::about_word("error.node", name).of_kind(ErrorKind::UnknownNode).with("last", last_node);
-    Err(Diagnostic { suggestion: intended_node(name, nodes).map(Box::from), ..error })
+    Err(Diagnostic { suggestion: intended_node(name, nodes).map(|node| names.of(node).into()), ..error })
 }
 
 /// Finds an injected bug by name.

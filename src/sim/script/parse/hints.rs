@@ -74,7 +74,7 @@ pub(crate) fn list_known_bugs(error: Diagnostic, profile: &Profile) -> Diagnosti
 }
 
 /// The node that a name such as `2`, `S2` or `node2` stands for.
-pub(super) fn intended_node(name: &str, nodes: u8) -> Option<String> {
+pub(super) fn intended_node(name: &str, nodes: u8) -> Option<NodeId> {
     // `m2` is a message.
     if name.starts_with('m') {
         return None;
@@ -82,8 +82,7 @@ pub(super) fn intended_node(name: &str, nodes: u8) -> Option<String> {
 
     let digits = name.trim_start_matches(|ch: char| ch.is_ascii_alphabetic()).trim_start_matches([' ', '-']);
     let node_number = parse_number(digits)?;
-    let node = NodeId::all(nodes).find(|node| u64::from(node.number()) == node_number)?;
-    Some(node.to_string())
+    NodeId::all(nodes).find(|node| u64::from(node.number()) == node_number)
 }
 
 /// The verb of which an unknown word is a synonym, a misspelling or an abbreviation.

@@ -11,7 +11,7 @@ use super::chars::{Char, folded, pop_spaces, starts_with, text, trim_end, trim_s
 use super::tidy_state::{Notation, StateCommand, tidy_state};
 use super::{canonical_verb, strip_comment};
 use crate::model::lookalike::{Rewritten, fold_char, fold_to_ascii, is_invisible};
-use crate::model::{Diagnostic, NodeId};
+use crate::model::{Diagnostic, NodeNames};
 use std::ops::Range;
 
 /// The commands whose arguments are checked only when they run. They are always tidied, because they would parse even
@@ -68,6 +68,7 @@ const VERBS_WITH_RANGES: [&str; 4] = ["run", "slow", "hold", "timeouts"];
 pub(crate) fn parse_leniently<T>(
     line: &str,
     notation: Notation,
+    names: &NodeNames,
     parse: impl Fn(&str) -> Result<T, Diagnostic>,
 ) -> Result<T, Diagnostic> {
     let is_always_tidied = CHECKED_LATER.contains(&canonical_verb_of(line).as_str());
@@ -75,7 +76,7 @@ pub(crate) fn parse_leniently<T>(
         return Ok(parsed);
     }
 
-    let tidied = tidy(line, notation);
+    let tidied = tidy(line, notation, names);
     parse(&tidied.text).map_err(|error| tidied.map_error_to_original(error, line))
 }
 
@@ -97,7 +98,7 @@ pub(crate) fn typed_verb(line: &str) -> String {
 }
 
 /// Tidies a line, and removes its comment.
-fn tidy(line: &str, notation: Notation) -> Rewritten {
+fn tidy(line: &str, notation: Notation, names: &NodeNames) -> Rewritten {
     let line = strip_comment(line).trim_end();
     let chars: Vec<Char> = line.chars().zip(1..).map(|(ch, column)| Char { ch, column }).collect();
 
@@ -106,7 +107,7 @@ fn tidy(line: &str, notation: Notation) -> Rewritten {
     let (prompt, command) = chars.split_at(prompt_length);
 
     let mut tidied: Vec<Char> = prompt.iter().map(|typed| typed.replaced_by(' ')).collect();
-    tidied.extend(tidy_command(&join_verb(command), notation));
+    tidied.extend(tidy_command(&join_verb(command), notation, names));
     tidied.into_iter().map(|Char { ch, column }| (ch, column)).collect()
 }
 
@@ -129,18 +130,18 @@ fn starts_with_verb(chars: &[Char]) -> bool {
 }
 
 /// Tidies a command that has no prompt before it.
-fn tidy_command(chars: &[Char], notation: Notation) -> Vec<Char> {
+fn tidy_command(chars: &[Char], notation: Notation, names: &NodeNames) -> Vec<Char> {
     let words: Vec<&[Char]> = chars.split(Char::is_space).filter(|word| !word.is_empty()).collect();
     let verb = canonical_verb_of(&folded_word(&words, 0));
     let first_argument = folded_word(&words, 1);
 
     match (verb.as_str(), first_argument.as_str()) {
-        ("given", _) => return tidy_state(chars, StateCommand::Given(notation)),
-        ("plant", _) => return tidy_state(chars, StateCommand::Plant),
+        ("given", _) => return tidy_state(chars, StateCommand::Given(notation), names),
+        ("plant", _) => return tidy_state(chars, StateCommand::Plant, names),
         ("show", "why" | "why-not") => {
             // In `show why-not propose n1 red`, the verb, the pane and the question come before any value.
             const FIRST_VALUE: usize = 3;
-            return tidy_question(chars, word_column(&words, FIRST_VALUE));
+            return tidy_question(chars, word_column(&words, FIRST_VALUE), names);
         }
         _ => {}
     }
@@ -152,9 +153,9 @@ fn tidy_command(chars: &[Char], notation: Notation) -> Vec<Char> {
     let start = chars.partition_point(|typed| typed.column < start_column);
     let end = chars.partition_point(|typed| typed.column < end_column);
 
-    let mut tidied = tidy_syntax(&chars[..start], &verb);
+    let mut tidied = tidy_syntax(&chars[..start], &verb, names);
     tidied.extend_from_slice(&chars[start..end]);
-    tidied.extend(tidy_syntax(&chars[end..], &verb));
+    tidied.extend(tidy_syntax(&chars[end..], &verb, names));
     tidied
 }
 
@@ -197,7 +198,7 @@ fn limit_start(words: &[&[Char]]) -> Option<usize> {
 
 /// Returns a word without lookalikes and capitals, or an empty string if there are too few words.
 fn folded_word(words: &[&[Char]], index: usize) -> String {
-    words.get(index).map_or_default(|word| text(&folded(word)))
+    words.get(index).map_or_default(|word| text(&folded(word, NodeNames::STANDARD)))
 }
 
 /// Returns the column at which a word begins, or one beyond the line if there are too few words.
@@ -206,8 +207,8 @@ fn word_column(words: &[&[Char]], index: usize) -> usize {
 }
 
 /// Tidies a part of a command that has no free text.
-fn tidy_syntax(chars: &[Char], verb: &str) -> Vec<Char> {
-    let chars = folded(chars);
+fn tidy_syntax(chars: &[Char], verb: &str, names: &NodeNames) -> Vec<Char> {
+    let chars = folded(chars, names);
     let mut rest = without_final_punctuation(&chars);
     let mut tidied: Vec<Char> = Vec::new();
 
@@ -297,7 +298,7 @@ fn starts_with_range_sign(chars: &[Char]) -> bool {
 
 /// Tidies `show why …`. The words from `values_column` on may be a client's value, so of those, only the ones that
 /// contain a node or a number are rewritten.
-fn tidy_question(chars: &[Char], values_column: usize) -> Vec<Char> {
+fn tidy_question(chars: &[Char], values_column: usize, names: &NodeNames) -> Vec<Char> {
     let chars = match chars {
         [sentence @ .., last] if last.ch == '。' => sentence,
         _ => chars,
@@ -305,8 +306,8 @@ fn tidy_question(chars: &[Char], values_column: usize) -> Vec<Char> {
 
     let mut tidied = Vec::new();
     for word in chars.split_inclusive(Char::is_space) {
-        let folded = folded(word);
-        if word[0].column < values_column || has_node_or_number(&text(&folded)) {
+        let folded = folded(word, names);
+        if word[0].column < values_column || has_node_or_number(&text(&folded), names) {
             tidied.extend(folded);
         } else {
             tidied.extend_from_slice(word);
@@ -316,7 +317,7 @@ fn tidy_question(chars: &[Char], values_column: usize) -> Vec<Char> {
 }
 
 /// Whether any part of a word such as `n1>n2` or `2.n3` is a node or a number.
-fn has_node_or_number(word: &str) -> bool {
+fn has_node_or_number(word: &str, names: &NodeNames) -> bool {
     let mut parts = word.trim().split(['>', '-', '.']);
-    parts.any(|part| part.parse::<NodeId>().is_ok() || part.parse::<u64>().is_ok())
+    parts.any(|part| names.parse(part).is_some() || part.parse::<u64>().is_ok())
 }

@@ -11,7 +11,7 @@ use crate::util::text::join;
 const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"];
 
 /// Adapts the parser's error about a line to a lesson.
-pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: Grammar) -> Diagnostic {
+pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: &Grammar) -> Diagnostic {
     if leaves_out_nodes(&line.to_lowercase(), grammar) {
         error.message = error.message.reworded("lesson.name-nodes");
         error.message.arguments.retain(|(name, _)| *name == "syntax");
@@ -28,16 +28,16 @@ pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: Grammar) -
 }
 
 /// Whether a command has a form that only a session can resolve, and no other mistake.
-fn leaves_out_nodes(command: &str, grammar: Grammar) -> bool {
+fn leaves_out_nodes(command: &str, grammar: &Grammar) -> bool {
     let mut nodes = NodeSet::full(grammar.nodes).iter();
     nodes.any(|node| {
         let named = with_node(command, node.name(), grammar);
-        named.is_some_and(|named| parse(&named, &grammar).is_ok())
+        named.is_some_and(|named| parse(&named, grammar).is_ok())
     })
 }
 
 /// The command with this node in the place that a session would fill. `None` if it has no such place.
-fn with_node(command: &str, node: &str, grammar: Grammar) -> Option<String> {
+fn with_node(command: &str, node: &str, grammar: &Grammar) -> Option<String> {
     let mut words = CommandWords::new(command, 1);
     let (verb, argument) = (words.next()?, words.next()?);
 

@@ -60,14 +60,15 @@ impl LessonReader {
 
     /// Parses the bounds, which are named as in texts or on the command line. The others keep their defaults.
     fn read_bounds(&mut self, explore: &mut Fields<'_>, mut bounds: Bounds) -> Bounds {
-        let Grammar { profile, nodes } = self.grammar;
+        let Grammar { profile, nodes, .. } = self.grammar;
         for (name, option) in NUMBERS.into_iter().chain(NON_NUMERIC_BOUNDS) {
             let by_name: Option<Spanned<Value>> = explore.optional(name);
             let by_option: Option<Spanned<Value>> = explore.optional(option);
             let Some(value) = by_name.or(by_option) else { continue };
 
             let argument = as_argument(value.get_ref());
-            let mut result = search::set_option(&mut bounds, option, &argument, profile, nodes);
+            let mut result =
+                search::set_option(&mut bounds, option, &argument, profile, nodes, &self.grammar.names);
             // A lesson may lower the limit on states, but not raise or remove it.
             if bounds.states.is_none_or(|states| states > MAX_STATES) {
                 result = Err(Diagnostic::from_key("lesson.bound-states").with("most", MAX_STATES));

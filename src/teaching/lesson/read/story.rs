@@ -3,7 +3,7 @@
 use super::LessonReader;
 use super::fields::{Fields, SpannedText, TextByLanguage};
 use crate::diagram::board::story::{LessonStory, Phrase, StoryRequest, VALUE_MARK};
-use crate::model::{UiText, labels};
+use crate::model::{NodeNames, UiText, labels};
 
 impl LessonReader {
     pub(super) fn read_story(&mut self, fields: &mut Fields<'_>) -> LessonStory {
@@ -25,7 +25,7 @@ impl LessonReader {
     fn read_story_request(&mut self, fields: &mut Fields<'_>) -> (SpannedText, StoryRequest) {
         let command = fields.required_string("command");
         let request = StoryRequest {
-            label: labels::short_command(command.get_ref()),
+            label: labels::short_command(command.get_ref(), NodeNames::STANDARD),
             client: self.read_phrase(fields.required("client"), &command),
             text: self.read_phrase(fields.required("text"), &command),
             has_tile: fields.optional::<Option<bool>>("tile").unwrap_or(true),

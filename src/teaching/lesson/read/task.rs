@@ -192,7 +192,7 @@ impl LessonReader {
         // The learner sees each part of `a and b` as a condition of its own.
         let conditions = goal.reach.compiled.condition_texts();
         task.condition_texts = self.read_aims(aims, &conditions);
-        let Grammar { profile, nodes } = self.grammar;
+        let Grammar { profile, nodes, .. } = self.grammar;
         for condition in &conditions {
             if let Ok(compiled) = CompiledExpr::new(condition, profile, nodes) {
                 task.expect.push(SpannedExpr { compiled, source: goal.reach.source.clone() });

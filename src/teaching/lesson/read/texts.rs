@@ -86,7 +86,7 @@ impl LessonReader {
             return None;
         }
 
-        let result = Text::parse(source.get_ref(), self.grammar, number_names);
+        let result = Text::parse(source.get_ref(), &self.grammar, number_names);
         let text = self.ok_or_recover(&source, result)?;
         Some(Prose { text, source })
     }

@@ -54,7 +54,7 @@ impl LessonReader {
 
     /// Parses the names of what a diagram shows. Without a valid name, it shows the defaults.
     pub(super) fn read_show(&mut self, names: Vec<SpannedText>) -> Visibility {
-        let Grammar { profile, nodes } = self.grammar;
+        let Grammar { profile, nodes, .. } = self.grammar;
 
         // Each name is read alone first, so that an error points at it.
         let mut valid_names = Vec::new();
@@ -93,7 +93,7 @@ impl LessonReader {
                 .with("longest", MAX_WAIT_MS)
                 .at_column(1),
             Ok(Some(command)) => return Some(SpannedCommand { command, source: line }),
-            Err(error) => named_nodes::adapt_error(error, line.get_ref(), self.grammar),
+            Err(error) => named_nodes::adapt_error(error, line.get_ref(), &self.grammar),
         };
         self.report_fatal(|file| file.problem_inside(&line, 0, error));
         None

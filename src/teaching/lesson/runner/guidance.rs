@@ -6,7 +6,7 @@
 
 use super::{Page, Runner};
 use crate::diagram::contents::ShownMessage;
-use crate::model::{Event, PartitionGroups, UiText, labels};
+use crate::model::{Event, NodeNames, PartitionGroups, UiText, labels};
 use crate::session::isolate::heals_a_cut;
 use crate::sim::Simulation;
 use crate::sim::history::Moment;
@@ -374,7 +374,7 @@ impl Runner {
             }
             Event::Request(node, command) => UiText::plain("way.request")
                 .with("node", *node)
-                .with("command", labels::short_command(command)),
+                .with("command", labels::short_command(command, NodeNames::STANDARD)),
             _ => match self.message_phrase(event, before) {
                 Some(phrase) => phrase,
                 None => UiText::plain("way.command").with("command", command_of(event, before).to_string()),

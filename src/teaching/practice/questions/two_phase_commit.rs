@@ -8,7 +8,7 @@ use super::{
     ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
 };
 use crate::model::overview::{StateCell, Tile};
-use crate::model::{Datum, Event, NodeId, NodeSet, UiText, labels};
+use crate::model::{Datum, Event, NodeId, NodeNames, NodeSet, UiText, labels};
 use crate::protocol::two_phase_commit::{fields, rules};
 use crate::sim::Simulation;
 use crate::teaching::practice::givens::{Givens, round_in_phase};
@@ -263,7 +263,7 @@ fn has_all_votes(view: &NodeView<'_>) -> bool {
 
 /// Arguments for the catalog messages about two-phase commit.
 fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
-    let change = labels::short_command(&view.message_field("text").to_string());
+    let change = labels::short_command(&view.message_field("text").to_string(), NodeNames::STANDARD);
     vec![("yes", view.own_field(&fields::YES)), ("text", change.into())]
 }
 
@@ -317,7 +317,7 @@ fn record_key(view: &NodeView<'_>, givens: &Givens) -> &'static str {
 /// The change for which a participant has locked its account, or nothing.
 fn locked_change(view: &NodeView<'_>) -> Datum {
     match view.me.read(fields::LOCK.whole()) {
-        Datum::Text(change) => labels::short_command(&change).into(),
+        Datum::Text(change) => labels::short_command(&change, NodeNames::STANDARD).into(),
         _ => Datum::Nothing,
     }
 }

@@ -64,7 +64,7 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
     } else {
         let redirection = prompt.redirection().filter(|_| lab.has_just_selected_node());
         lab.notice = None;
-        lab.run_script(text, state.language.catalog());
+        lab.run_script(text, &lab.catalog(state.language));
         if let Some(text) = redirection.filter(|_| !lab.has_refused()) {
             lab.notice = Some(Notice::Info(text));
         }

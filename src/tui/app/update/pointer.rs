@@ -99,7 +99,7 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
 /// Selects the menu item under the pointer.
 fn hover(state: &mut State, mouse: MouseEvent) {
     let Some(&UiCommand::Choose(index)) = state.hit_map.at(mouse.column, mouse.row) else { return };
-    let catalog = state.catalog();
+    let catalog = &state.named_catalog();
 
     // Another menu may have opened since the last frame, so the index is checked.
     if let Some(Overlay::Menu(menu)) = state.screens.overlay_mut() {

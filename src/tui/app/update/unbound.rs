@@ -20,7 +20,7 @@ pub(super) fn answer(state: &mut State, key: KeyEvent) {
 
     let mut reason = reason(state, key).unwrap_or_else(|| "notice.unknown-key".into());
     if small_letter_acts(state, key) {
-        reason = UiText::plain("notice.caps-lock").with("text", state.catalog().format(&reason));
+        reason = UiText::plain("notice.caps-lock").with("text", state.named_catalog().format(&reason));
     }
 
     // The help and the form may cover the lab's own notice.

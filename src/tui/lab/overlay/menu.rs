@@ -170,7 +170,7 @@ impl Menu {
             main_items,
             input: if has_filter { Some(TextInput::default()) } else { None },
             matching_items: Vec::new(),
-            index: ItemIndex::default(),
+            index: ItemIndex::with_names(lab.session.names()),
             tabs: lab.bug_tabs.clone(),
             parent: None,
             lesson_language: if offers_lessons { Some(language) } else { None },

@@ -128,17 +128,22 @@ impl Prompt {
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;
-        let prompt = Prompt::new(request_prefix(route.node()), &lab.next_value(), history_len, &lab.session);
+        let prompt = Prompt::new(
+            request_prefix(route.node(), &lab.session),
+            &lab.next_value(),
+            history_len,
+            &lab.session,
+        );
         Prompt { request: Some(route), ..prompt }
     }
 
     /// Switches a request between the node that serves it and the selected one, which would reject it.
-    fn switch_recipient(&mut self) {
+    fn switch_recipient(&mut self, session: &Session) {
         if let Some(route) = &mut self.request
             && route.alternative().is_some()
         {
             route.prefers_selected = !route.prefers_selected;
-            self.prefix = request_prefix(route.node());
+            self.prefix = request_prefix(route.node(), session);
         }
     }
 
@@ -215,7 +220,7 @@ impl Prompt {
         match key.code {
             KeyCode::Right if was_accepted => return Typed::Submitted(self.take_text(session)),
             KeyCode::Enter => return Typed::Submitted(self.take_text(session)),
-            KeyCode::Tab | KeyCode::BackTab if self.alternative().is_some() => self.switch_recipient(),
+            KeyCode::Tab | KeyCode::BackTab if self.alternative().is_some() => self.switch_recipient(session),
             KeyCode::Tab | KeyCode::BackTab if self.completion.suggestions.is_empty() => {
                 return Typed::Ignored;
             }
@@ -316,7 +321,7 @@ impl Prompt {
             && let Some(key) = text.trim().strip_prefix(READ_PREFIX)
             && !session.setup().profile().read_modes.is_empty()
         {
-            return format!("read {} {key}", route.node());
+            return format!("read {} {key}", session.names().of(route.node()));
         }
 
         // The start of a command belongs to the text, but `:` and `/` do not.
@@ -419,8 +424,8 @@ impl Prompt {
     }
 }
 
-fn request_prefix(node: NodeId) -> String {
-    format!("request {node} ")
+fn request_prefix(node: NodeId, session: &Session) -> String {
+    format!("request {} ", session.names().of(node))
 }
 
 /// The two parts of a suggestion as it is listed.

@@ -83,12 +83,13 @@ impl Lab {
     /// Fills the cache with the rows in a range. A cached row is reused if it ends within the first `unchanged_steps`.
     fn cache_rows(&mut self, range: Range<usize>, unchanged_steps: u64) {
         let SequenceView { outline, rows, language, .. } = &mut self.sequence;
+        let catalog = language.catalog().with_names(self.session.names());
         let mut old_rows = std::mem::take(rows);
         let mut reader = RowReader::new(self.session.history());
 
         for span in outline.spans().iter().take(range.end).skip(range.start) {
             let old_row = if span.last <= unchanged_steps { old_rows.remove(span) } else { None };
-            if let Some(row) = old_row.or_else(|| Row::of(*span, &mut reader, language.catalog())) {
+            if let Some(row) = old_row.or_else(|| Row::of(*span, &mut reader, &catalog)) {
                 rows.insert(*span, row);
             }
         }

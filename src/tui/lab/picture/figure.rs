@@ -7,7 +7,6 @@ use crate::diagram::overview;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::Viewpoint;
 use crate::i18n::MessageCatalog;
-use crate::model::NodeNamesGuard;
 use crate::model::overview::NodeTable;
 use crate::session::Session;
 use crate::sim::history::timeline::Timeline;
@@ -22,7 +21,7 @@ pub(crate) fn since(
     ascii: bool,
     catalog: &MessageCatalog,
 ) -> PhaseFigure {
-    let _names = NodeNamesGuard::new(session.recorded_names());
+    let catalog = &catalog.with_names(session.names());
     let history = session.history();
     let facts = session.facts();
 
@@ -41,12 +40,12 @@ pub(crate) fn since(
     let map = map::scene(&diagram, &table, None);
     let scene = LaneScene { trail: &rows, facts: Some(&facts), ..LaneScene::new(&map) };
     let roles = distinct_roles(&overview::at(history, start).table, catalog);
-    PhaseFigure { roles, ..figure::of(scene, ascii, catalog.language.catalog()) }
+    PhaseFigure { roles, ..figure::of(scene, ascii, catalog) }
 }
 
 /// The logs to draw below that trail.
 pub(crate) fn logs_since(first_step: u64, session: &Session, catalog: &MessageCatalog) -> LogFigure {
-    let _names = NodeNamesGuard::new(session.recorded_names());
+    let catalog = &catalog.with_names(session.names());
     LogFigure::since(first_step, session.history(), catalog)
 }
 

@@ -188,7 +188,8 @@ fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextEvent> {
         _ => lab.opening_request().filter(|_| listed.is_empty()),
     };
     if let Some(Event::Request(node, command)) = request {
-        let text = UiText::plain("sequence.request").with("text", Tile::label(Some(&command)));
+        let text = UiText::plain("sequence.request")
+            .with("text", Tile::named_label(Some(&command), &lab.facts.names));
         return Some(NextEvent { node, symbol: Symbol::Client, text, position: 0 });
     }
     if recorded.is_some_and(|event| !matches!(event, Event::Timeout(..))) {

@@ -61,7 +61,8 @@ fn add_search_state(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
 /// Adds the numbered commands of the run that a search found, as many in a row as fit.
 fn add_found_run(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
     let numbered = task.report.commands.iter().enumerate();
-    let commands: Vec<String> = numbered.map(|(index, line)| format!("{:>3} {line}", index + 1)).collect();
+    let commands: Vec<String> =
+        numbered.map(|(index, line)| format!("{:>3} {}", index + 1, cx.catalog.names().show(line))).collect();
     let columns = rows.columns;
     let per_row = (columns / (widest(&commands) + 2)).max(1);
 

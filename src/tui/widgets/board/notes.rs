@@ -56,7 +56,8 @@ pub(crate) fn draw_heading(
     // Messages in flight get the first row below the cards.
     let has_note_row = layout.network.rows > layout.card().rows + u16::from(!diagram.messages.is_empty());
     if name.is_some() && !has_note_row && !diagram.cuts.is_empty() {
-        let cuts = catalog.fill("lanes.cut", &[("links", list_links(&diagram.cuts, theme).into())]);
+        let cuts =
+            catalog.fill("lanes.cut", &[("links", list_links(&diagram.cuts, theme, catalog.names()).into())]);
         spans.push((format!("{GAP}{cuts}"), theme.warn));
     }
     draw_line(painter, row, &spans);

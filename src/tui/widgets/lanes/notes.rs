@@ -11,7 +11,7 @@ use super::rows::{Note, Window};
 use super::texts::Span;
 use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
-use crate::model::{Datum, NodeId, UiText};
+use crate::model::{Datum, NodeId, NodeNames, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::map::{MapScene, letter_of, size_text};
@@ -128,7 +128,7 @@ impl Lanes<'_, '_> {
             FaultyLinks::Cut(group) => (group, "lanes.cut", Symbol::Dropped, theme.bad.not_bold()),
             FaultyLinks::Slow(group) => (group, "lanes.slow", Symbol::Waiting, theme.warn),
         };
-        let named = UiText::plain(key).with("links", name_group(group, theme));
+        let named = UiText::plain(key).with("links", name_group(group, theme, self.painter.catalog.names()));
         let [text, short] =
             Wording::LONGEST_FIRST.map(|wording| wording.format(&named, self.painter.catalog));
 
@@ -173,7 +173,7 @@ impl Lanes<'_, '_> {
             (&diagram.slow, slow, "lanes.slow-count"),
         ] {
             if !links.is_empty() {
-                named.push(catalog.format(&naming.with("links", list_links(links, theme))));
+                named.push(catalog.format(&naming.with("links", list_links(links, theme, catalog.names()))));
                 counted.push(catalog.fill(counting, &[("count", each_link_once(links).count().into())]));
             }
         }
@@ -191,12 +191,12 @@ impl Lanes<'_, '_> {
 }
 
 /// Lists links as `n1 → n2; n5 ↔ n3, n4`.
-pub(crate) fn list_links(links: &[(NodeId, NodeId)], theme: Theme) -> String {
-    join(groups(links).into_iter().map(|group| name_group(group, theme)), "; ")
+pub(crate) fn list_links(links: &[(NodeId, NodeId)], theme: Theme, names: &NodeNames) -> String {
+    join(groups(links).into_iter().map(|group| name_group(group, theme, names)), "; ")
 }
 
-fn name_group(group: LinkGroup, theme: Theme) -> String {
+fn name_group(group: LinkGroup, theme: Theme, names: &NodeNames) -> String {
     let both_ways = if theme.glyphs.is_unicode { "↔" } else { "<>" };
     let arrow = if group.is_mutual { both_ways } else { theme.glyphs.arrow };
-    format!("{} {arrow} {}", group.start, join(group.ends.iter(), ", "))
+    format!("{} {arrow} {}", names.of(group.start), names.join(group.ends.iter(), ", "))
 }

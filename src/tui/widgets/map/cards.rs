@@ -16,7 +16,7 @@ use super::MapScene;
 use crate::diagram::contents::Card;
 use crate::diagram::map::CARD_ROWS;
 use crate::model::overview::{CardKind, NodeRow, QuorumProgress, StateCell, Tone};
-use crate::model::{Activity, NodeId, UiText};
+use crate::model::{Activity, NodeId, NodeNames, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::{Painter, Wording, left_of};
 use crate::util::text::join;
@@ -89,8 +89,9 @@ struct Node<'a> {
 
 impl Node<'_> {
     /// Its name, in brackets if it is selected.
-    fn name(&self) -> String {
-        if self.is_selected { format!("[{}]", self.card.id) } else { self.card.id.to_string() }
+    fn name(&self, names: &NodeNames) -> String {
+        let name = names.of(self.card.id);
+        if self.is_selected { format!("[{name}]") } else { name.into() }
     }
 }
 
@@ -237,7 +238,8 @@ impl<'a> CardPainter<'a, '_> {
         let theme = self.painter.theme;
         let card = node.card;
         let symbol = self.role_symbol(node).unwrap_or("");
-        let name = cut(&card.id.to_string(), usize::from(area.width - 1), theme.glyphs.more);
+        let name =
+            cut(self.painter.catalog.names().of(card.id), usize::from(area.width - 1), theme.glyphs.more);
         let name = if node.is_selected { format!("[{name}]") } else { name };
 
         let indent = area.width.saturating_sub(width(&name) as u16) / 2;
@@ -362,7 +364,8 @@ impl<'a> CardPainter<'a, '_> {
         let room = free.width + u16::from(node.is_selected && height == CardHeight::Framed && !has_tag);
         let covering = || {
             // The symbol of the role matters more than the blank before it.
-            let compact = self.role_symbol(node).map(|symbol| node.name() + symbol);
+            let compact =
+                self.role_symbol(node).map(|symbol| node.name(self.painter.catalog.names()) + symbol);
             first_fitting(&[&titles[1..], compact.as_slice()].concat(), room, self.painter.theme)
         };
         let mut title = between_corners.cloned().unwrap_or_else(covering);
@@ -391,7 +394,7 @@ impl<'a> CardPainter<'a, '_> {
     /// The name with the role, from the longest form to the shortest. Only the last one lacks the role.
     fn titles(&self, node: &Node<'_>, height: CardHeight) -> Vec<String> {
         let card = node.card;
-        let name = node.name();
+        let name = node.name(self.painter.catalog.names());
         let with_symbol = self.role_symbol(node).map_or(name.clone(), |symbol| format!("{name} {symbol}"));
 
         let mut titles = Vec::new();

@@ -216,7 +216,11 @@ impl<'a> Map<'a, '_> {
     fn label_beside_line(&mut self, link: &Link<'_>, near: Position) -> Option<MessageLabel> {
         let label = self.painter.catalog.format(&link.first().message.label);
         let arrow = self.painter.theme.glyphs.arrow;
-        let text = format!(" {}{arrow}{} {} ", link.from, link.to, message_name(&label));
+        let text = format!(
+            " {} {} ",
+            self.painter.catalog.names().join([link.from, link.to], arrow),
+            message_name(&label)
+        );
         let spot = self.spot_near(near, &text, |spot| {
             // Farther away, the label would seem to belong to another link.
             spot.y.abs_diff(near.y) <= 1 && self.lines.is_empty(spot)

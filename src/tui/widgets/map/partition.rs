@@ -327,8 +327,8 @@ impl Map<'_, '_> {
         }
 
         let letter = letter_of(group);
-        let nodes: Vec<String> = partition.groups[group].iter().map(|node| node.to_string()).collect();
-        let with_nodes = sizes.iter().map(|size| format!("{letter} ({}) = {size}", nodes.join(" ")));
+        let nodes = self.painter.catalog.names().join(partition.groups[group].iter(), " ");
+        let with_nodes = sizes.iter().map(|size| format!("{letter} ({nodes}) = {size}"));
         let without_nodes = sizes.iter().map(|size| format!("{letter} = {size}"));
         with_nodes.chain(without_nodes).collect()
     }

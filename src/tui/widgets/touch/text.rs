@@ -5,6 +5,7 @@
 use super::{Item, Look, capitalized};
 use crate::diagram::Diagram;
 use crate::i18n::MessageCatalog;
+use crate::model::NodeNames;
 use crate::teaching::lesson::markup::{Block, Span, Style};
 use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::tui::action::UiCommand;
@@ -147,14 +148,14 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
 }
 
 /// The color of each node that has one in a diagram.
-pub fn node_colors(diagram: &Diagram, theme: Theme) -> Vec<(String, String)> {
+pub fn node_colors(diagram: &Diagram, theme: Theme, names: &NodeNames) -> Vec<(String, String)> {
     let mut colors = Vec::new();
     for card in &diagram.cards {
         if card.up
             && card.hue > 0
             && let Some(color) = theme.term_text(card.hue).fg
         {
-            colors.push((card.id.to_string(), color.to_string()));
+            colors.push((names.of(card.id).into(), color.to_string()));
         }
     }
     colors

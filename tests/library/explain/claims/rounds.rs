@@ -8,7 +8,7 @@ use crate::screen::picture::overview::argument;
 use crate::screen::words::narration::OVERTAKEN;
 use synod::diagram::overview;
 use synod::model::overview::{RoundState, TrackedRound};
-use synod::model::{Datum, Event, NodeSet, labels};
+use synod::model::{Datum, Event, NodeNames, NodeSet, labels};
 use synod::sim::Simulation;
 
 /// How many events a blocked participant is watched for.
@@ -51,9 +51,10 @@ fn check_slots(run: &Run, context: &str) -> usize {
             let is_proposed = sent.any(|message| {
                 (message.kind().script_name, Some(message.from())) == ("propose", round.owner)
                     && message.field("slot") == Some(argument(&round.title, "index"))
-                    && message
-                        .field("value")
-                        .is_some_and(|it| labels::short_command(&it.to_string()) == value || !it.is_truthy())
+                    && message.field("value").is_some_and(|it| {
+                        labels::short_command(&it.to_string(), NodeNames::STANDARD) == value
+                            || !it.is_truthy()
+                    })
             });
             assert!(is_proposed, "{context}, step {number}: {:?}", round.title);
             checked += 1;

@@ -126,7 +126,7 @@ fn a_description_on_the_home_screen_never_ends_mid_sentence() {
 fn a_table_is_stacked_rather_than_breaking_a_word() {
     let source = "| | Leader | Number |\n|---|---|---|\n| Multi-Paxos | any proposer | ballot |";
     let run = session("raft", &[], &[]);
-    let (text, facts) = (Text::parse(source, run.grammar(), &[]).unwrap(), run.facts());
+    let (text, facts) = (Text::parse(source, &run.grammar(), &[]).unwrap(), run.facts());
     let items =
         [SheetItem::new(TextRole::Important, text.fill(&facts.into(), &|_| None, &|_| None).unwrap())];
     let lines = |columns| -> Vec<String> {
@@ -157,7 +157,6 @@ fn a_recorded_run_keeps_its_own_node_names_until_it_is_closed() {
         assert!(standard.contains("n2") && !standard.contains("beta"), "{standard}");
     }
     heard(&recorded);
-    drop(recorded);
     assert_eq!(NodeId::FIRST.to_string(), "n1");
 }
 

@@ -5,6 +5,7 @@ pub mod browser;
 mod earlier_runs;
 pub mod fact_check;
 pub mod home;
+mod node_names;
 mod practice;
 mod text_layout;
 mod themes;

@@ -12,7 +12,9 @@ use std::sync::Arc;
 use synod::diagram::show;
 use synod::i18n::Language;
 use synod::model::overview::Tile;
-use synod::model::{AnyEnvelope, Ballot, Datum, Event, Facts, NodeFacts, NodeId, NodeSet, Request, UiText};
+use synod::model::{
+    AnyEnvelope, Ballot, Datum, Event, Facts, NodeFacts, NodeId, NodeNames, NodeSet, Request, UiText,
+};
 use synod::sim::Step;
 use synod::teaching::lesson::lesson;
 use synod::tui::app::State;
@@ -176,7 +178,8 @@ fn labeled_request<'a>(node: NodeId, app: &State, facts: &'a Facts) -> Option<&'
     }
     let label = app.screens.lesson()?.diagram.clients.iter().find(|client| client.node == node)?;
     let mut requests = facts.clients.newest_first().map(|(_, request)| request);
-    requests.find(|request| request.node == node && show::request(request) == label.command)
+    requests
+        .find(|request| request.node == node && show::request(request, NodeNames::STANDARD) == label.command)
 }
 
 fn outdated_client(app: &State, screen: &str) -> Option<String> {

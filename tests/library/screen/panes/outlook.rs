@@ -4,6 +4,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::{app, assert_text_snapshot, lab, screen, session, until_quiet};
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
+use synod::model::NodeNames;
 use synod::search::outlook::{OutcomeStatus, Outlook, OutlookSearch, VIOLATION, outlook_bounds};
 use synod::search::{self, Bounds, Search};
 use synod::session::Session;
@@ -123,7 +124,7 @@ fn two_old_promises_keep_the_other_value_possible() {
     let flying: Vec<_> = facts
         .messages
         .iter()
-        .map(|flight| synod::session::describe::message_address(&*flight.message))
+        .map(|flight| synod::session::describe::message_address(&*flight.message, NodeNames::STANDARD))
         .collect();
     assert_eq!(
         (flying, synod::protocol::paxos::paxos_record(&facts.safety).chosen.len()),

@@ -7,7 +7,9 @@ use synod::catalog::PROTOCOLS;
 use synod::diagram::overview;
 use synod::i18n::Language;
 use synod::model::overview::{Overview, RoundState, Tone, TrackedRound};
-use synod::model::{Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeSet, UiText, VoteStatus, labels};
+use synod::model::{
+    Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeNames, NodeSet, UiText, VoteStatus, labels,
+};
 use synod::protocol::paxos::paxos_record;
 use synod::sim::script::ScriptCommand;
 
@@ -46,7 +48,7 @@ fn check_table(overview: &Overview, facts: &Facts) {
             if let Some(command) =
                 entry.command.as_deref().filter(|it| *it != "–" && (!committed || entry.request_number == 0))
             {
-                assert_eq!(catalog.format(&tile.text), labels::short_command(command));
+                assert_eq!(catalog.format(&tile.text), labels::short_command(command, NodeNames::STANDARD));
             }
         }
     }
@@ -191,7 +193,7 @@ fn check_configurations(overview: &Overview, facts: &Facts) -> usize {
     let column = overview.table.columns.iter().find(|column| column.id == "members").unwrap();
     for (node, cell) in facts.nodes.iter().zip(&column.cells) {
         let names: Vec<String> =
-            voter_sets(node).into_iter().map(|it| labels::short_value(&it.into())).collect();
+            voter_sets(node).into_iter().map(|it| labels::short_value(&it.into(), &node.names)).collect();
         assert_eq!(Language::En.catalog().format(&cell.text), names.join(" + "));
     }
     let counts = overview.rounds.iter().filter_map(|round| Some((round, round.quorum_progress.as_ref()?)));

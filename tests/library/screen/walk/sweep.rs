@@ -62,7 +62,8 @@ const LONGER_OPENINGS: [&str; 11] = [
 /// What an exercise opens on its page.
 const EXERCISE_OPENINGS: [&str; 4] = ["", "i", "h", "space w"];
 
-enum Opening {
+#[derive(Debug)]
+pub enum Opening {
     Command(UiCommand),
     Keys(&'static str),
 }
@@ -81,7 +82,7 @@ fn is_opening(command: &UiCommand) -> bool {
 }
 
 /// Runs something in the lab, and then closes what it has opened.
-fn visit(app: &mut App, opening: &Opening, look: impl FnOnce(&mut App)) {
+pub fn visit(app: &mut App, opening: &Opening, look: impl FnOnce(&mut App)) {
     let panes = lab(app).panes;
     match opening {
         Opening::Command(command) => update::perform(app, command.clone()),
@@ -98,7 +99,7 @@ fn visit(app: &mut App, opening: &Opening, look: impl FnOnce(&mut App)) {
 }
 
 /// Everything that the lab's actions open, and the items of its menus.
-fn openings(app: &mut App) -> Vec<Opening> {
+pub fn openings(app: &mut App) -> Vec<Opening> {
     let mut candidates: Vec<UiCommand> = ROWS.iter().filter_map(|row| row.command(lab(app)).ok()).collect();
     let mut commands = Vec::new();
     while let Some(command) = candidates.pop() {

@@ -19,7 +19,14 @@ pub fn listed_events(lab: &Lab) -> Vec<Target> {
 /// The route and the label of a message.
 pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
     let message = &*flight.message;
-    format!("{} {} {}  {}", message.from(), cx.theme.glyphs.arrow, message.to(), message_label(cx, flight))
+    let names = cx.catalog.names();
+    format!(
+        "{} {} {}  {}",
+        names.of(message.from()),
+        cx.theme.glyphs.arrow,
+        names.of(message.to()),
+        message_label(cx, flight)
+    )
 }
 
 /// The label of a message with all its entries, and with a plain explanation unless the detailed level is on.
@@ -31,13 +38,17 @@ fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
     // A protocol of another crate may have no labels.
     let Some(label) = shown.map(|shown| &shown.label).filter(|label| catalog.has(&label.key)) else {
         let name_in_paper = message.kind().paper_name;
-        return format!("{name_in_paper} {}", describe::message_contents(message));
+        return format!("{name_in_paper} {}", describe::message_contents(message, catalog.names()));
     };
 
     // The variant `-whole` of a label lists all entries, where the map shows only some.
     let mut whole = UiText::new(format!("{}-whole", label.key), label.arguments.clone());
     if let Some(Datum::Entries(entries)) = message.field("entries") {
-        whole = whole.with("all", labels::list_entries(&entries, &ToString::to_string));
+        let all: Datum = match entries.len() {
+            1 => entries.into(),
+            _ => labels::list_entries(&entries, &|entry| catalog.names().text(entry)).into(),
+        };
+        whole = whole.with("all", all);
     }
     let text = catalog.format(&whole).replace(['“', '”'], "");
 
@@ -90,7 +101,7 @@ pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
     let text = match event {
         Event::Request(_, command) => {
             let key = if lab.opening_request().is_some() { "lab.next-request" } else { "lab.idle-request" };
-            UiText::plain(key).with("value", Tile::label(Some(command)))
+            UiText::plain(key).with("value", Tile::named_label(Some(command), &lab.facts.names))
         }
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),

@@ -253,7 +253,7 @@ fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Co
     for node in &cx.lab.facts.nodes {
         let is_last = node.id.index() + 1 == columns.lanes.count;
         let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.pitch - 1 };
-        let name = cut(&node.id.to_string(), room, "");
+        let name = cut(node.name(), room, "");
         let style = if node.id == cx.lab.selection.node { theme.accent } else { theme.strong };
         put_heading(painter, area, columns.first_lane + node.id.index() * columns.lanes.pitch, &name, style);
     }

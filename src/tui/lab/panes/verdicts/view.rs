@@ -12,14 +12,14 @@ use crate::util::text::join;
 use crate::util::text_layout::{pad, width};
 
 /// A verdict as text. A failure is a sentence of its own, without a label.
-pub struct Row {
-    pub label: Option<&'static str>,
+pub struct Row<'a> {
+    pub label: Option<&'a str>,
     pub text: String,
     pub has_failed: bool,
 }
 
 /// The verdicts, or the error that ended the search. The text of a failure names the run that has it.
-pub fn rows(cx: Context<'_>) -> Vec<Row> {
+pub fn rows(cx: Context<'_>) -> Vec<Row<'_>> {
     let catalog = cx.catalog;
     if !cx.lab.shows_verdicts() {
         // While a failing run is played, the only verdict is about that run.
@@ -49,7 +49,7 @@ pub fn rows(cx: Context<'_>) -> Vec<Row> {
 }
 
 /// The row for one verdict. `summary` is the text for a search that has ended without a failure.
-fn verdict_row(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'_>) -> Row {
+fn verdict_row<'a>(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'a>) -> Row<'a> {
     if let Some(finding) = &verdict.finding {
         let mut violations = cx.lab.facts.safety.violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());

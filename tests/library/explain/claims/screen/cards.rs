@@ -3,7 +3,7 @@
 use super::raw::{accepted, field, is_majority, leads, part, voter_sets};
 use super::{Check, Claim};
 use synod::model::overview::Overview;
-use synod::model::{Datum, NodeFacts, UiText, labels};
+use synod::model::{Datum, NodeFacts, NodeNames, UiText, labels};
 
 /// The facts of the status line, and the role and the lines of each card with its node as the argument `card`.
 pub fn texts(overview: &Overview) -> Vec<UiText> {
@@ -122,7 +122,8 @@ fn card(claim: Claim<'_>) -> &NodeFacts {
 }
 
 fn shows(claim: Claim<'_>, name: &str) -> bool {
-    labels::short_command(&field(card(claim), name).to_string()) == claim.value("value").to_string()
+    labels::short_command(&field(card(claim), name).to_string(), NodeNames::STANDARD)
+        == claim.value("value").to_string()
 }
 
 fn highest_term(claim: Claim<'_>) -> u64 {

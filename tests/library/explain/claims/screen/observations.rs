@@ -5,7 +5,7 @@ use super::{Check, Claim};
 use crate::explain::claims::committed::has_reached_majority;
 use crate::screen::course::true_labels::fate_of_promise;
 use synod::model::overview::{Grid, Observation};
-use synod::model::{AnyEnvelope, Datum, Log, NodeFacts, NodeSet, Request, UiText, labels};
+use synod::model::{AnyEnvelope, Datum, Log, NodeFacts, NodeNames, NodeSet, Request, UiText, labels};
 
 /// The observations, and the texts of the bands. They get their nodes as `names`, and their column as `index` or
 /// `ballot`.
@@ -224,7 +224,8 @@ fn choice(name: &str) -> Option<Check> {
 }
 
 fn is_named(claim: Claim<'_>, command: &str) -> bool {
-    labels::short_command(command).starts_with(claim.value("name").to_string().trim_end_matches('…'))
+    labels::short_command(command, NodeNames::STANDARD)
+        .starts_with(claim.value("name").to_string().trim_end_matches('…'))
 }
 
 /// Whether a request with the claim's command has had a reply, and passes a test.

@@ -12,7 +12,7 @@ use synod::tui::widgets::paint::to_rect;
 pub struct Picture<'a> {
     pub app: &'a App,
     pub lab: &'a Lab,
-    pub catalog: &'static MessageCatalog,
+    pub catalog: &'a MessageCatalog,
     pub layout: LabLayout,
     pub buffer: Buffer,
     pub cards: Vec<Rect>,

@@ -199,7 +199,7 @@ fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
 
     let (_, node) = cx.lab.explained_step()?.before_and_after.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
-    Some(labels::list_entries(&entries, &labels::short_value).into())
+    Some(labels::list_entries(&entries, &|entry| labels::short_value(entry, &node.names)).into())
 }
 
 /// Warnings about injected bugs that do more in this run than the diff shows.
