@@ -6,7 +6,7 @@
 use super::report::{self, CommandResult};
 use super::usage;
 use crate::i18n::MessageCatalog;
-use crate::model::Diagnostic;
+use crate::model::{Datum, Diagnostic};
 use crate::util::text::join;
 use clap::{Arg, Command};
 use layout::{HelpItem, plain_text};
@@ -43,7 +43,7 @@ fn find_help(words: &[String], catalog: &'static MessageCatalog) -> Result<Vec<H
     }
 
     let valid_names = topics::names().chain(PAGES.iter().map(|page| page.name));
-    let error = Diagnostic::about_word("error.topic", &name).with("right", join(topics::names(), ", "));
+    let error = Diagnostic::about_word("error.topic", &name).with("right", Datum::texts(topics::names()));
     Err(error.suggest_nearest(&name, valid_names))
 }
 
@@ -81,7 +81,7 @@ fn overview(program: &Command, catalog: &MessageCatalog) -> Vec<HelpItem> {
 
     // The remaining commands and the topics are listed only by name.
     let other_names = PAGES.iter().filter(|page| page.group == MORE).map(|page| page.name);
-    let other_commands = catalog.fill(MORE, &[("right", join(other_names, ", ").into())]);
+    let other_commands = catalog.fill(MORE, &[("right", Datum::texts(other_names))]);
     let topic_list = catalog.fill("topic.more", &[("topics", join(topics::names(), ", ").into())]);
     items.push(HelpItem::text(format!("\n{other_commands}\n\n{topic_list}")));
     items

@@ -7,7 +7,7 @@ use super::{is_dumb, lab, learn_plain};
 use crate::catalog::{self, Setup};
 use crate::experiments::tradeoffs;
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{Diagnostic, ErrorKind, UiText, UsageError};
+use crate::model::{Datum, Diagnostic, ErrorKind, UiText, UsageError};
 use crate::session::CommandError;
 use crate::storage::files;
 use crate::storage::settings::Settings;
@@ -18,7 +18,7 @@ use crate::teaching::lesson::{Lesson, Runner, template};
 use crate::teaching::progress::course;
 use crate::teaching::progress::record::Progress;
 use crate::tui::lesson::{self, reload};
-use crate::util::text::{join, parse_number};
+use crate::util::text::parse_number;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -181,7 +181,7 @@ fn with_matches(error: Diagnostic, query: &str) -> Diagnostic {
     let ids = found.iter().take(MAX_MATCHES).map(|card| card.id.as_str());
     Diagnostic::about_word("usage.lesson-matches", query)
         .of_kind(ErrorKind::Usage(UsageError::Other))
-        .with("right", join(ids, ", "))
+        .with("right", Datum::texts(ids))
 }
 
 /// Opens a folder of lessons as a chapter, and returns its first unfinished lesson.

@@ -91,9 +91,8 @@ fn add_bug(
     for &kind in &kinds {
         listing.line(format!("      {}", catalog.fill("word.only-with", &[("kind", kind.into())])));
     }
-    if !bug.sources.is_empty() {
-        let sources = [("sources", bug.sources.join("; ").into())];
-        listing.line(format!("      {}", catalog.fill("menu.seen-in", &sources)));
+    if let Some(sources) = bug.seen_in() {
+        listing.line(format!("      {}", catalog.format(&sources)));
     }
 
     let shortest = add_counterexamples(listing, bug, profile, catalog);

@@ -234,7 +234,7 @@ fn is_compacted(node: &NodeFacts, part: FieldPart) -> bool {
 fn value_of(node: &NodeFacts, part: FieldPart) -> Datum {
     match part.selector {
         Selector::Index(index) if is_compacted(node, part) => {
-            node.log().and_then(|log| log.entry(index).map(ToString::to_string)).into()
+            node.log().and_then(|log| log.entry(index).map(Datum::from)).into()
         }
         _ => node.read(part),
     }

@@ -213,15 +213,13 @@ impl MessageCatalog {
     /// Whether an entry prints the value of this argument.
     pub(crate) fn prints(&self, key: &str, argument: &str) -> bool {
         let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
-        placeholders.any(|(name, format)| name == argument && matches!(format, Format::Value))
+        placeholders.any(|(name, format)| name == argument && format.prints())
     }
 
     /// Whether an entry prints this argument as a list.
     pub(crate) fn lists(&self, key: &str, argument: &str) -> bool {
         let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
-        placeholders.any(|(name, format)| {
-            name == argument && matches!(format, Format::And | Format::Whose | Format::Object)
-        })
+        placeholders.any(|(name, format)| name == argument && format.lists())
     }
 
     /// Whether an entry has a singular and a plural form for this argument.

@@ -1,48 +1,14 @@
 //! Formats the entries of a catalog by replacing their placeholders with arguments.
 //!
-//! Most values are printed as they are. In a sentence that describes a run, some become [phrases](super::phrases)
-//! instead, so that the signs of tables and scripts stay out of prose.
-//!
 //! For example, the entry `{{ node }} has {{ count }} {{ count | vote | votes }}` with the arguments `n1` and 2 becomes
-//! "n1 has 2 votes". An argument is a name with a `Datum`, and a `UiText` is a catalog key with its arguments. A few
-//! names have a fixed meaning in all entries: `kind` and `clause` may hold another key, `key` is a key of the store,
-//! and `field` names a field of a node.
+//! "n1 has 2 votes". An argument is a name with a [`Datum`], and a [`UiText`] is a catalog key with its arguments. How a
+//! value is printed depends only on its type and on the [filter](super::filter) of its placeholder.
 
 use super::MessageCatalog;
-use super::arguments::{self, is_list, is_singular};
+use super::arguments::{self, Arguments, is_singular};
 use super::template::{self, Format};
-use crate::model::labels::{self, BALANCE_KEY, READ_PREFIX};
 use crate::model::rule::EXPECTED_RULE_TEXT;
-use crate::model::{Datum, Reason, UiText};
-use crate::util::text::parse_number;
-
-/// Sections that describe a run. They show commands as diagrams do: `+20` for `balance+=20`.
-const RUN_SECTIONS: [&str; 11] = [
-    "account.",
-    "rule.",
-    "result.",
-    "bug.",
-    "event.",
-    "guarantee.",
-    "clients.",
-    "outlook.",
-    "why.",
-    "why-not.",
-    "pseudocode.",
-];
-/// Arguments with these names are client commands.
-const COMMAND_ARGUMENTS: [&str; 12] = [
-    "command", "wish", "value", "decided", "proposed", "entry", "write", "own", "first", "one", "two",
-    "other",
-];
-
-/// The text whose placeholders are being filled.
-struct Sentence<'a> {
-    key: &'a str,
-    arguments: &'a [(&'static str, Datum)],
-    /// Whether the key is in one of the [`RUN_SECTIONS`].
-    describes_run: bool,
-}
+use crate::model::{ABSENT_TEXT, Datum, Reason, UiText};
 
 impl MessageCatalog {
     /// Formats a text. The program's fixed words among the arguments are translated; other values are not.
@@ -91,16 +57,13 @@ impl MessageCatalog {
     }
 
     /// Replaces each placeholder of an entry. One that cannot be filled is printed without its braces.
-    fn fill_entry(&self, key: &str, entry: &str, arguments: &[(&'static str, Datum)]) -> String {
-        let describes_run = RUN_SECTIONS.iter().any(|section| key.starts_with(section));
-        let sentence = Sentence { key, arguments, describes_run };
-
+    fn fill_entry(&self, key: &str, entry: &str, arguments: &Arguments) -> String {
         let mut text = String::with_capacity(entry.len());
         let mut rest = entry;
         while let Some((literal, opened)) = template::split_at_pair(rest, b'{') {
             let (placeholder, after) = template::split_at_pair(opened, b'}').unwrap_or((opened, ""));
             text.push_str(literal);
-            match self.fill_placeholder(placeholder, &sentence) {
+            match self.fill_placeholder(placeholder, arguments) {
                 Some(value) => text.push_str(&value),
                 None => {
                     arguments::report_missing_argument(key, placeholder.trim());
@@ -110,130 +73,65 @@ impl MessageCatalog {
             rest = after;
         }
         text.push_str(rest);
-
-        if describes_run {
-            text = self.reword_empty_values(&text, arguments);
-        }
         template::join_chinese(text)
     }
 
     /// The text for one placeholder. Returns `None` if an argument is missing, or is not the number that it needs.
-    fn fill_placeholder(&self, placeholder: &str, sentence: &Sentence<'_>) -> Option<String> {
+    fn fill_placeholder(&self, placeholder: &str, arguments: &Arguments) -> Option<String> {
         let (name, format) = template::placeholder(placeholder);
-        let value = arguments::find(sentence.arguments, name)?;
-
-        // These arguments may be the key of another entry, which takes the same arguments.
-        if matches!(name, "kind" | "clause")
-            && let Datum::Text(key) = value
-            && self.find_with_fallback(key).is_some()
-        {
-            return Some(self.fill(key, sentence.arguments));
-        }
-
-        if matches!(format, Format::Value)
-            && let Some(abridged) = self.abridged(sentence.key, name, value)
-        {
-            return Some(abridged);
-        }
-
-        // In a sentence about a run, the value may have a phrase of its own.
-        if sentence.describes_run
-            && matches!(format, Format::Value | Format::And)
-            && let Some(phrase) = self.phrase(sentence.key, name, value, sentence.arguments)
-        {
-            return Some(phrase);
-        }
+        let value = arguments::find(arguments, name)?;
+        let usual = || self.format_value(value, arguments);
 
         let text = match format {
-            Format::Value => self.format_value(name, value, sentence.describes_run),
-            Format::And => self.with_conjunction(&self.names().text(value)),
-            Format::Whose => self.with_conjunction(&possessives(&self.names().text(value))),
-            Format::Object => self.format_object(value, arguments::find(sentence.arguments, "node")?),
-            Format::Plural { one, other } => String::from(if is_singular(name, value) { one } else { other }),
+            Format::Value => usual(),
+            Format::Filter(filter) => self.filtered(filter, value, arguments).unwrap_or_else(usual),
+            Format::LogEnd { term } => self.log_end_phrase(value, arguments::find(arguments, term)?),
+            Format::Plural { one, other } => String::from(if is_singular(value) { one } else { other }),
             Format::Minus(subtrahend) => {
-                difference(value, arguments::find(sentence.arguments, subtrahend)?)?.to_string()
+                difference(value, arguments::find(arguments, subtrahend)?)?.to_string()
             }
         };
         Some(text)
     }
 
-    /// Rewords what empty values leave in a sentence: "index 0, term 0" becomes "empty log", and "is –" "has no value".
-    fn reword_empty_values(&self, text: &str, arguments: &[(&'static str, Datum)]) -> String {
-        let text = text.replace(self.get("word.no-entry"), self.get("word.empty-log"));
-        let lacks_value = arguments.iter().any(|(name, value)| *name == "value" && *value == Datum::Nothing);
-        if lacks_value {
-            text.replace(self.get("phrase.is-nothing"), self.get("phrase.has-no-value"))
-        } else {
-            text
-        }
-    }
-
-    /// A value as it appears in a sentence.
-    fn format_value(&self, name: &str, value: &Datum, describes_run: bool) -> String {
-        if describes_run && let Datum::Text(text) = value {
-            if name == "key" && **text == *BALANCE_KEY {
-                return self.get("word.the-balance").into();
-            }
-            if COMMAND_ARGUMENTS.contains(&name) {
-                return self.format_command(text);
-            }
-        }
-        if is_list(name, value) {
-            return self.names().text(value).replace(", ", &self.comma());
-        }
-
+    /// A value without a filter.
+    fn format_value(&self, value: &Datum, arguments: &Arguments) -> String {
         match value {
-            // The names of sources are the same in every language, except for this description of one.
-            Datum::Text(sources) if name == "sources" => {
-                sources.replace("a published tutorial", self.get("word.chinese-article"))
-            }
             // A fixed word of the program is translated if the catalog has an entry for it.
-            Datum::Keyword(word) if name == "field" => {
-                self.find(&format!("field.{word}")).unwrap_or(word).into()
-            }
             Datum::Keyword(word) => {
                 self.find(&format!("word.{word}")).unwrap_or_else(|| self.get(word)).into()
+            }
+            Datum::Nested(text) => self.format_nested(text, arguments),
+            Datum::Nodes(_)
+            | Datum::NodesWithFacts(_)
+            | Datum::PerNode(_)
+            | Datum::Slots(_)
+            | Datum::Store(_) => {
+                let items = self.items(value, arguments);
+                if items.is_empty() { ABSENT_TEXT.into() } else { items.join(&self.comma()) }
             }
             _ => self.names().text(value),
         }
     }
 
-    /// A list of nodes that ends with "itself" if it includes the subject.
-    fn format_object(&self, nodes: &Datum, subject: &Datum) -> String {
-        let list = self.names().text(nodes);
-        let subject = self.names().text(subject);
-
-        let mut names: Vec<&str> = list.split(", ").collect();
-        if let Some(position) = names.iter().position(|name| *name == subject) {
-            names.remove(position);
-            names.push(self.get("account.itself"));
+    /// A text inside another, whose arguments it can use beside its own. Without an entry, it is its key.
+    fn format_nested(&self, text: &UiText, outer_arguments: &Arguments) -> String {
+        let Some(entry) = self.find_with_fallback(&text.key) else { return text.key.to_string() };
+        if text.arguments.is_empty() {
+            return self.fill_entry(&text.key, entry, outer_arguments);
         }
-        self.with_conjunction(&names.join(", "))
+        self.fill_entry(&text.key, entry, &[&text.arguments, outer_arguments].concat())
     }
 
-    /// Turns `n1, n2, n4` into `n1, n2 and n4`.
-    pub(super) fn with_conjunction(&self, list: &str) -> String {
-        let Some((others, last)) = list.rsplit_once(", ") else { return list.into() };
-        let others = others.replace(", ", &self.comma());
-        self.fill("list.and", &[("one", others.into()), ("other", String::from(last).into())])
-    }
-
-    /// A client command in its short form, such as `x?` for a read. A term before it, as in `2:x=1`, is kept.
-    pub(super) fn format_command(&self, text: &str) -> String {
-        if let Some((term, command)) = text.split_once(':')
-            && parse_number(term).is_some()
-        {
-            return format!("{term}:{}", self.format_command(command));
-        }
-
-        match text.strip_prefix(READ_PREFIX) {
-            Some(BALANCE_KEY) => format!("{}?", self.get("word.balance")),
-            Some(key) => format!("{key}?"),
-            None => {
-                let label = labels::describe_configuration(text)
-                    .unwrap_or_else(|| labels::describe_command(text, self.names()));
-                self.format(&label)
-            }
+    /// The items of a collection. Any other value is a single item.
+    pub(super) fn items(&self, value: &Datum, arguments: &Arguments) -> Vec<String> {
+        let format_item = |item: &Datum| match item {
+            Datum::Nested(text) => self.format_nested(text, arguments),
+            _ => self.names().text(item),
+        };
+        match value {
+            Datum::List(items) => items.iter().map(format_item).collect(),
+            _ => value.printed_items(self.names()).unwrap_or_else(|| vec![format_item(value)]),
         }
     }
 
@@ -248,11 +146,6 @@ impl MessageCatalog {
     pub(crate) fn expected(&self, protocol: &str, text: String) -> String {
         self.fill(&format!("event.expected-{protocol}"), &[("said", text.into())])
     }
-}
-
-/// Turns `n1, n2` into `n1's, n2's`.
-fn possessives(list: &str) -> String {
-    format!("{}'s", list.replace(", ", "'s, "))
 }
 
 /// The difference of two numbers, but at least 0. Returns `None` unless both are numbers.

@@ -3,21 +3,33 @@
 //! For example, in `{{ count }} {{ count | vote | votes }}{+ in term {{ term }}+}`, each pair of double braces is a
 //! *placeholder* for an argument. The text between `{+` and `+}` appears only at the detailed level.
 
+use super::filter::Filter;
+
 /// What `{{ … }}` asks for.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Format<'a> {
     /// The value itself.
     Value,
-    /// A list with a conjunction before its last item.
-    And,
-    /// Such a list with each item in the English possessive.
-    Whose,
-    /// Such a list of nodes, in which the subject of the sentence, `node`, is called "itself".
-    Object,
+    /// The phrase that a filter makes of the value.
+    Filter(Filter),
+    /// The end of a log: the value is its last index, and the argument with this name its last term.
+    LogEnd { term: &'a str },
     /// The value minus the argument with this name, or 0 if that is larger.
     Minus(&'a str),
     /// One of two words, depending on whether the value counts as one.
     Plural { one: &'a str, other: &'a str },
+}
+
+impl Format<'_> {
+    /// Whether it prints a list with a conjunction.
+    pub fn lists(&self) -> bool {
+        matches!(self, Format::Filter(filter) if filter.has_conjunction())
+    }
+
+    /// Whether it prints the value in any other way.
+    pub fn prints(&self) -> bool {
+        !self.lists() && !matches!(self, Format::Minus(_) | Format::Plural { .. })
+    }
 }
 
 /// Returns the text before and after the first doubled `brace`, such as `{{`.
@@ -40,9 +52,10 @@ pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
     let name = parts.next().unwrap_or_default();
     match (parts.next(), parts.next()) {
         (Some(one), Some(other)) => (name, Format::Plural { one, other }),
-        (Some("and"), None) => (name, Format::And),
-        (Some("object"), None) => (name, Format::Object),
-        (Some("whose"), None) => (name, Format::Whose),
+        (Some(filter), None) if let Some(term) = filter.strip_prefix("log-end ") => {
+            (name, Format::LogEnd { term })
+        }
+        (Some(filter), None) if let Ok(filter) = filter.parse() => (name, Format::Filter(filter)),
         _ => match name.split_once(" - ") {
             Some((total, part)) => (total, Format::Minus(part)),
             None => (name, Format::Value),

@@ -1,7 +1,8 @@
 //! Tests of the catalog syntax, and of a made-up third language that exists only in this build.
 
+use super::template::{self, Format};
 use super::{Language, MessageCatalog, language};
-use crate::model::{Datum, NodeId, NodeSet};
+use crate::model::{Command, Datum, NodeId, NodeSet, UiText};
 use crate::teaching::lesson::markup::plain;
 use crate::teaching::lesson::{Page, Runner, check, library};
 use std::collections::BTreeSet;
@@ -75,6 +76,56 @@ fn syntax_inside_an_argument_stays_text() {
     let catalog = MessageCatalog::new(Language::En, &SAMPLE);
     let typed = "{+x+} {{ count }}";
     assert_eq!(catalog.fill("a.votes", &[("count", String::from(typed).into())]), format!("{typed} votes"));
+}
+
+#[test]
+fn a_list_is_not_split_at_the_commas_of_its_items() {
+    let catalog = MessageCatalog::new(Language::En, &SAMPLE);
+    let voters = |names: &[&str]| catalog.fill("a.voters", &[("names", Datum::texts(names))]);
+    assert_eq!(voters(&["a, b"]), "a, b votes");
+    assert_eq!(voters(&["a", "b, c"]), "a and b, c vote");
+}
+
+#[test]
+fn the_filter_decides_how_a_value_is_printed_and_not_its_name() {
+    let catalog = MessageCatalog::from_entries(
+        "[a]\nplain = '{{ value }}'\nshort = '{{ x | label }}'\n[picture]\ncommand = '{{ text }}'",
+    );
+    let command = Datum::from(Command::from("balance+=20"));
+    assert_eq!(catalog.fill("a.plain", &[("value", command.clone())]), "balance+=20");
+    assert_eq!(catalog.fill("a.short", &[("x", command)]), "+20");
+}
+
+#[test]
+fn only_a_nested_text_is_looked_up_and_it_sees_the_outer_arguments() {
+    let catalog = MessageCatalog::from_entries("[a]\nouter = '({{ kind }})'\ninner = '{{ one }} {{ two }}'");
+    let outer = UiText::plain("a.outer").with("one", 1_u64).with("two", 2_u64);
+    let format = |kind: Datum| catalog.format(&outer.clone().with("kind", kind));
+    assert_eq!(format(UiText::plain("a.inner").with("two", 3_u64).into()), "(1 3)");
+    assert_eq!(format(String::from("a.inner").into()), "(a.inner)");
+}
+
+/// A misspelled filter is ignored, so only this test reports it.
+#[test]
+fn all_languages_ask_for_known_filters_and_for_the_same_phrases() {
+    let phrases = |entry: &str| {
+        let mut phrases = BTreeSet::new();
+        for (placeholder, _) in entry.split("{{").filter_map(|rest| rest.split_once("}}")) {
+            let (_, format) = template::placeholder(placeholder);
+            if placeholder.contains(" | ") && format.prints() {
+                assert_ne!(format, Format::Value, "`{placeholder}` has an unknown filter");
+                phrases.insert(String::from(placeholder));
+            }
+        }
+        phrases
+    };
+
+    let english = Language::En.with_detail(true).catalog();
+    for language in Language::all() {
+        for (key, entry) in language.with_detail(true).catalog().all() {
+            assert_eq!(phrases(entry), phrases(english.get(&key)), "{key} in {}", language.code());
+        }
+    }
 }
 
 /// Adds a copy in brackets to each English text.

@@ -42,7 +42,7 @@ impl Diagnostic {
     ) -> Diagnostic {
         let candidates: Vec<&str> = candidates.into_iter().collect();
         Diagnostic::about_word(key, word)
-            .with("right", candidates.join(", "))
+            .with("right", Datum::texts(&candidates))
             .suggest_nearest(word, candidates)
     }
 
@@ -91,6 +91,6 @@ impl Diagnostic {
 
     /// Lists all valid words after the message.
     pub fn list_valid(self, candidates: &[&str]) -> Diagnostic {
-        self.with("all", candidates.join(", "))
+        self.with("all", Datum::texts(candidates))
     }
 }

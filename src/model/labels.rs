@@ -94,6 +94,8 @@ pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) 
 pub fn short_value(value: &Datum, names: &NodeNames) -> String {
     match value {
         Datum::Text(text) => short_command(text, names),
+        Datum::Command(command) => short_command(command, names),
+        Datum::Entry(_) | Datum::Proposal(_) => short_command(&value.to_string(), names),
         Datum::Entries(entries) => match entries.last() {
             Some(last) => entry_label(last.command.as_ref(), names),
             None => String::new(),
@@ -126,11 +128,10 @@ fn entry_label(text: Option<&Command>, names: &NodeNames) -> String {
 /// Like [`short_value`], but a read is spelled out.
 pub(crate) fn value_in_sentence(value: &Datum, names: &NodeNames) -> String {
     let command = match value {
-        Datum::Text(text) => Some(text.clone()),
         Datum::Entries(entries) => {
             entries.last().and_then(|entry| Some(entry.command.as_ref()?.text().clone()))
         }
-        _ => None,
+        _ => value.text().cloned(),
     };
 
     match command {

@@ -51,7 +51,7 @@ pub type Value = Option<Command>;
 
 /// The value that a fact or a message field holds.
 fn value_of(datum: impl Into<Datum>) -> Value {
-    if let Datum::Text(command) = datum.into() { Some(command.into()) } else { None }
+    if let Datum::Command(command) = datum.into() { Some(command) } else { None }
 }
 
 /// The ballot that a field of a node or a message holds, if any.

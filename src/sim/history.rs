@@ -13,11 +13,10 @@
 //!       ╰── 4 ── 5    branch-2, which forks from moment 1
 //! ```
 
-use crate::model::{Backup, Clients, Event, NodeId, UiText};
+use crate::model::{Backup, Clients, Datum, Event, NodeId, UiText};
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::{self, command_of};
 use crate::sim::{Refusal, Simulation, Step};
-use crate::util::text::join;
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -425,7 +424,7 @@ impl History {
     /// Goes to the newest moment of a branch.
     pub fn switch(&mut self, name: &str) -> Result<(), Refusal> {
         let Some(index) = self.find_branch(name) else {
-            let names = join(self.branches.iter().map(|branch| &branch.name), ", ");
+            let names = Datum::texts(self.branches.iter().map(|branch| &branch.name));
             return Err(UiText::plain("refusal.no-branch")
                 .with("name", String::from(name))
                 .with("right", names));

@@ -54,11 +54,14 @@ fn shortest_clauses(protocol: &str) -> Vec<String> {
 fn typical_value(placeholder: &str, protocol: &str, catalog: &MessageCatalog) -> String {
     match placeholder.split('|').map(str::trim).collect::<Vec<_>>()[..] {
         [_, _, plural] => plural.into(),
-        [_, _] => catalog.fill("trail.counted-nodes", &[("count", 7_u64.into())]),
-        ["value" | "command" | "wish"] => if protocol == "paxos" { "X" } else { "x=1" }.into(),
-        ["ballot" | "promised" | "reported"] => "2.n2".into(),
+        [_, "and" | "whose" | "object"] => catalog.fill("trail.counted-nodes", &[("count", 7_u64.into())]),
+        [name, "is"] => {
+            catalog.fill("phrase.has-value", &[("text", typical_value(name, protocol, catalog).into())])
+        }
+        ["value" | "command" | "wish", ..] => if protocol == "paxos" { "X" } else { "x=1" }.into(),
+        ["ballot" | "promised" | "reported", ..] => "2.n2".into(),
         ["range"] => "1–2".into(),
-        ["node" | "from" | "heir" | "leader" | "primary"] => "n1".into(),
+        ["node" | "from" | "heir" | "leader" | "primary", ..] => "n1".into(),
         _ => "1".into(),
     }
 }

@@ -72,8 +72,8 @@ impl Judgement {
         match doubt {
             Doubt::SeparateRuns { file } => UiText::plain("judge.doubt-runs").with("file", file.clone()),
             Doubt::MissingNodes(nodes) => {
-                let names = nodes.iter().map(|node| Datum::from(self.recording.names[node.index()].clone()));
-                let text = UiText::plain("judge.doubt-nodes").with("names", Vec::from_iter(names));
+                let names = nodes.iter().map(|node| &self.recording.names[node.index()]);
+                let text = UiText::plain("judge.doubt-nodes").with("names", Datum::texts(names));
                 text.with("place", self.start_location())
             }
             Doubt::NoLeader => UiText::plain("judge.doubt-no-leader").with("place", self.start_location()),

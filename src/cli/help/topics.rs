@@ -11,7 +11,6 @@ use crate::sim::history::MAX_MOMENTS;
 use crate::sim::parse::canonical_verb;
 use crate::sim::script::ALL_FORMS;
 use crate::tui::lab::keys::help_lines;
-use crate::util::text::join;
 
 struct Topic {
     name: &'static str,
@@ -186,15 +185,15 @@ fn bug_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<HelpItem
 }
 
 fn options(catalog: &MessageCatalog) -> Vec<HelpItem> {
-    let protocol_names = join(protocols::shown_names(), ", ");
-    let mut items = vec![HelpItem::text(catalog.fill("topic.options", &[("right", protocol_names.into())]))];
+    let protocol_names = Datum::texts(protocols::shown_names());
+    let mut items = vec![HelpItem::text(catalog.fill("topic.options", &[("right", protocol_names)]))];
     items.extend(by_protocol(option_rows, catalog));
     items
 }
 
 fn option_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<HelpItem> {
     let rows = profile.options.iter().map(|choice| {
-        let form = format!("{}={}", choice.name, choice.valid_values().replace(", ", "|"));
+        let form = format!("{}={}", choice.name, choice.valid_values().join("|"));
         HelpItem::row(form, catalog.get(&format!("option.{}", choice.name)))
     });
     rows.collect()

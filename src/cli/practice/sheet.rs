@@ -12,13 +12,12 @@ use crate::cli::page::{languages_from, render};
 use crate::diagram::overview;
 use crate::explain::step::{StepDescriber, StepDescription};
 use crate::i18n::{Language, MessageCatalog};
-use crate::model::{Diagnostic, Event, Facts};
+use crate::model::{Datum, Diagnostic, Event, Facts};
 use crate::session::describe;
 use crate::sim::Step;
 use crate::teaching::practice::{
     Consequence, ExampleRun, Givens, Pool, Question, Rule, elsewhere as case_with_harm, rule as node_rule,
 };
-use crate::util::text::join;
 use minijinja::{Value, context};
 use siphasher::sip::SipHasher13;
 use std::hash::Hasher;
@@ -234,7 +233,7 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
     let criteria = exam_question.criteria().iter();
     let criteria =
         criteria.map(|criterion| catalog.fill(criterion.key, &[("count", criterion.points.into())]));
-    let marking = join(criteria, ", ");
+    let marking = Datum::texts(criteria);
 
     let correct_index = question.correct_index();
     let givens = question.givens();
@@ -255,7 +254,7 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
         why => question.why(catalog),
         remember => catalog.format(&question.takeaway()),
         points => catalog.fill("practice.sheet.points", &[("count", exam_question.points().into())]),
-        marking => catalog.fill("practice.sheet.marking", &[("list", marking.into())]),
+        marking => catalog.fill("practice.sheet.marking", &[("list", marking)]),
         wrong => harm.map(|harm| answer_text(question, harm.answer, catalog)),
         run => harm.map(|harm| render_run(&harm.example, catalog)),
     }

@@ -7,7 +7,7 @@ use crate::cli::check::lessons_in;
 use crate::cli::learn::load_lesson;
 use crate::cli::report::Failure;
 use crate::i18n::MessageCatalog;
-use crate::model::Diagnostic;
+use crate::model::{Datum, Diagnostic};
 use crate::session::describe;
 use crate::session::incidents::incidents;
 use crate::teaching::lesson::format::TaskKind;
@@ -127,7 +127,7 @@ impl AssignedLesson {
         }
 
         let groups = groups::names();
-        let error = Diagnostic::about_word("class.unknown-lesson", name).with("names", groups.join(", "));
+        let error = Diagnostic::about_word("class.unknown-lesson", name).with("names", Datum::texts(&groups));
         let known: Vec<&str> = groups.into_iter().chain(built_in_ids()).collect();
         Err(error.suggest_nearest(name, known.into_iter().chain(records)))
     }

@@ -5,7 +5,7 @@ use super::formats::{csv_field, for_spreadsheets};
 use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
-use crate::model::UiText;
+use crate::model::{Datum, UiText};
 use crate::session::describe;
 use crate::teaching::progress::record::Progress;
 use crate::util::text::{escape_controls, join};
@@ -75,8 +75,8 @@ impl Report<'_> {
         if self.lessons.is_empty() {
             return self.catalog.get("kept.nothing").into();
         }
-        let ids = join(self.lessons.iter().map(|lesson| escape_controls(&lesson.id)), ", ");
-        self.catalog.fill("class.lessons", &[("count", self.lessons.len().into()), ("list", ids.into())])
+        let ids = Datum::texts(self.lessons.iter().map(|lesson| &lesson.id));
+        self.catalog.fill("class.lessons", &[("count", self.lessons.len().into()), ("list", ids)])
     }
 
     /// A student's name, followed by the totals and by an error, as far as there are any.

@@ -18,9 +18,8 @@ use crate::cli::report::{Failure, timeout_advice};
 use crate::experiments::what_if::FailingRun;
 use crate::i18n::MessageCatalog;
 use crate::model::program::is_timeout;
-use crate::model::{ErrorKind, ExternalProgram, ProgramError, UiText};
+use crate::model::{Datum, ErrorKind, ExternalProgram, ProgramError, UiText};
 use crate::sim::Step;
-use crate::util::text::join;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -137,10 +136,7 @@ impl Grader<'_> {
         if unimplemented.is_empty() || !matches!(failure, None | Some(TestFailure::Incomplete)) {
             return Ok(failure);
         }
-        let levels = [
-            ("count", unimplemented.len().into()),
-            ("list", join(&unimplemented, &self.catalog.comma()).into()),
-        ];
+        let levels = [("count", unimplemented.len().into()), ("list", Datum::texts(&unimplemented))];
         results.add_paragraph(&self.catalog.fill("try.some-unwritten", &levels));
         Ok(Some(TestFailure::Incomplete))
     }

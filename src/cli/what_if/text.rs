@@ -12,7 +12,7 @@ use crate::diagram::export::spelling::ascii_punctuation;
 use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};
 use crate::i18n::MessageCatalog;
-use crate::model::UiText;
+use crate::model::{Datum, UiText};
 use crate::util::text::join;
 use crate::util::text_layout::{pad, wrap};
 use strum::VariantArray;
@@ -183,7 +183,7 @@ impl<'a> Printer<'a> {
         }
 
         let mut untried: Vec<String> = report.untried.iter().map(|kind| catalog.format(&kind.text)).collect();
-        untried.push(catalog.fill("what-if.untried-sizes", &[("sizes", join(&report.sizes, ", ").into())]));
+        untried.push(catalog.fill("what-if.untried-sizes", &[("sizes", Datum::texts(&report.sizes))]));
         self.print_labeled("what-if.untried", &join(untried, &catalog.comma()));
     }
 

@@ -43,7 +43,9 @@ fn keeps_role(step: &Step<'_>) -> Verdict {
         _ => return Ok(()),
     };
     let steps_down = role != Role::Follower && step.was(role) && step.after.role == Role::Follower;
-    require(!steps_down, || undone(requirement, "role").comparing(step.after.role.name(), role.name()))
+    require(!steps_down, || {
+        undone(requirement, "role").comparing(step.after.role.name(), String::from(role.name()))
+    })
 }
 
 /// A candidate remembers each vote.

@@ -59,10 +59,12 @@ pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) ->
 
 /// The label that the catalog has for a message, if it has one.
 fn catalog_label(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> Option<String> {
-    // The argument `kind` is the catalog key of the label. The catalog returns a missing key as its own text.
-    let mut values = about_message(message, catalog.names()).arguments;
-    let (_, key) = values.iter().find(|(name, _)| *name == "kind")?;
-    let key = key.to_string();
+    let text = about_message(message, catalog.names());
+    let Datum::Nested(label) = text.argument("kind") else { return None };
+    let key = label.key;
+    let mut values = text.arguments;
+
+    // The catalog returns a missing key as its own text.
     if catalog.get(&key) == key {
         return None;
     }

@@ -8,10 +8,9 @@ use crate::explain::step::event;
 use crate::explain::step::{Form, Sentence, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
-use crate::model::{AnyInFlight, Event, Facts, NodeSet, UiText};
+use crate::model::{AnyInFlight, Datum, Event, Facts, NodeSet, UiText};
 use crate::sim::DropCause;
 use crate::sim::history::timeline::Timeline;
-use crate::util::text::join;
 
 /// How many clauses are kept at the start and at the end of a long result. Those in the middle are left out.
 const LEADING_CLAUSES: usize = 3;
@@ -35,8 +34,9 @@ pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog:
     // Violations come first, because a narrow column loses the end of the text.
     let violations = &description.step.violations;
     if !violations.is_empty() {
-        let names = violations.iter().map(|violation| catalog.get(&event::guarantee(violation)).to_string());
-        let violated = UiText::plain("sequence.violated").with("names", join(names, ", "));
+        let names =
+            Datum::List(violations.iter().map(|violation| event::guarantee(violation).into()).collect());
+        let violated = UiText::plain("sequence.violated").with("names", names);
         text = catalog.format(&violated.with("text", text));
     }
     text

@@ -63,7 +63,7 @@ impl Statement {
             return vec![outcome.text];
         }
 
-        let mut texts = vec![self.sentence(frame).text.with("clause", outcome.text.key.into_owned())];
+        let mut texts = vec![self.sentence(frame).text.with("clause", UiText::plain(outcome.text.key))];
         texts.extend(self.cause().into_iter().chain(consequence).map(|sentence| sentence.text));
         // A sentence may consist of optional detail.
         texts.retain(|text| !reference_catalog().get(&text.key).is_empty());

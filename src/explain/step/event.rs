@@ -40,9 +40,9 @@ pub(super) fn is_request(event: &Event) -> bool {
     matches!(event, Event::Request(..) | Event::Read(..) | Event::Retry(..))
 }
 
-/// The catalog key of the name of a violated guarantee.
-pub(crate) fn guarantee(violation: &Violation) -> String {
-    format!("guarantee.{}.name", violation.guarantee)
+/// The name of a violated guarantee.
+pub(crate) fn guarantee(violation: &Violation) -> UiText {
+    UiText::plain(format!("guarantee.{}.name", violation.guarantee))
 }
 
 /// The event of a step as a statement.
@@ -77,7 +77,7 @@ pub(super) fn statement(step: &Step) -> Statement {
     if let Event::InjectBug(bug) = &step.event {
         let title = format!("bug.{}.title", bug.name);
         if reference_catalog().has(&title) {
-            statement.set("kind", title).set_outcome("event.break.titled");
+            statement.set("kind", UiText::plain(title)).set_outcome("event.break.titled");
         }
     }
     if let (Event::Crash(_), Some((before, _))) = (&step.event, &step.before_and_after)
@@ -113,7 +113,7 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
     let mut statement = Statement::new(UiText::new(key, sentence_values(message, &step.names)), weight);
 
     if let Some(noun) = reply_noun(message) {
-        statement.set("kind", String::from(noun));
+        statement.set("kind", UiText::plain(noun));
     }
     statement
 }
@@ -356,7 +356,7 @@ pub fn about_message(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
     let mut text = UiText::plain("why.message")
         .with("from", message.from())
         .with("to", message.to())
-        .with("kind", label.key.into_owned())
+        .with("kind", UiText::plain(label.key))
         .with("message", message.id().to_string());
     text.arguments.extend(label.arguments);
     text
@@ -365,10 +365,9 @@ pub fn about_message(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
 /// The values that describe a message in a full sentence, where some labels have a longer form.
 fn sentence_values(message: &dyn AnyEnvelope, names: &NodeNames) -> Vec<(&'static str, Datum)> {
     let mut values = about_message(message, names).arguments;
-    for (name, value) in &mut values {
-        // For a built-in protocol, `kind` is the catalog key of the label, whose longer form ends in `-whole`.
-        if *name == "kind" && built_in_profile(message).is_some() {
-            *value = format!("{value}-whole").into();
+    if built_in_profile(message).is_some() {
+        for label in nested_texts(&mut values) {
+            label.key = format!("{}-whole", label.key).into();
         }
     }
     values.extend(message.field("entries").map(|entries| ("all", entries)));
@@ -377,13 +376,21 @@ fn sentence_values(message: &dyn AnyEnvelope, names: &NodeNames) -> Vec<(&'stati
 
 /// Gives a message's label an indefinite article if it is a common noun, as in "a heartbeat".
 fn with_article(mut text: UiText, catalog: &MessageCatalog) -> UiText {
-    for (_, value) in text.arguments.iter_mut().filter(|(name, _)| *name == "kind") {
-        let key = format!("{value}-indefinite");
+    for label in nested_texts(&mut text.arguments) {
+        let key = format!("{}-indefinite", label.key);
         if catalog.has(&key) {
-            *value = key.into();
+            label.key = key.into();
         }
     }
     text
+}
+
+/// The texts among the values that describe a message. Its label is the only one.
+fn nested_texts<'a>(values: &'a mut [(&'static str, Datum)]) -> impl Iterator<Item = &'a mut UiText> {
+    values.iter_mut().filter_map(|(_, value)| match value {
+        Datum::Nested(text) => Some(&mut **text),
+        _ => None,
+    })
 }
 
 /// The messages that a node sends in a step, each once, with its receivers.
@@ -404,7 +411,6 @@ pub(crate) fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
         phrases.push(catalog.fill("event.sent-to", &[("what", label.into()), ("names", names.into())]));
     }
 
-    // The phrases are not passed as a list argument, because the commas inside a label must stay as they are.
     let messages = join(phrases, &catalog.comma());
     Some(catalog.fill("event.sends", &[("node", step.node.into()), ("messages", messages.into())]))
 }

@@ -95,7 +95,9 @@ impl Sentence {
 
         let mut text = self.text.clone();
         for (_, value) in &mut text.arguments {
-            if matches!(value, Datum::Text(command) if crate::model::labels::describe_configuration(command).is_some())
+            if value
+                .text()
+                .is_some_and(|command| crate::model::labels::describe_configuration(command).is_some())
             {
                 *value = "account.change".into();
             }
@@ -262,7 +264,7 @@ fn with_values_cut(text: &UiText, mut excess: usize, catalog: &MessageCatalog) -
 
     let mut text = text.clone();
     for (name, value) in &mut text.arguments {
-        let Datum::Text(whole) = value else { continue };
+        let Some(whole) = value.text() else { continue };
         if excess == 0 || !VALUE_ARGUMENTS.contains(name) || !catalog.prints(&text.key, name) {
             continue;
         }

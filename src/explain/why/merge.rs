@@ -41,7 +41,7 @@ fn combine_or_push(sentences: &mut Vec<UiText>, text: UiText) {
 fn without_contact(text: UiText) -> UiText {
     let is_own_request = matches!(text.argument("contact"), Datum::Node(_))
         && text.argument("contact") == text.argument("node");
-    let has_node_as_subject = catalog().lists(&text.argument("kind").to_string(), "node");
+    let has_node_as_subject = phrase_lists(&text, "node");
     if is_own_request && has_node_as_subject { own_form(text) } else { text }
 }
 
@@ -113,9 +113,12 @@ pub(super) fn combine(text: &UiText, other: &UiText) -> Option<UiText> {
 
 /// Whether the entry of a text, or the phrase that it embeds, has room for several nodes in this argument.
 fn is_printed_as_list(text: &UiText, name: &str) -> bool {
-    // The argument `kind` holds the catalog key of an embedded phrase, if there is one.
-    let phrase = text.argument("kind").to_string();
-    catalog().lists(&text.key, name) || catalog().lists(&phrase, name)
+    catalog().lists(&text.key, name) || phrase_lists(text, name)
+}
+
+/// Whether a text embeds a phrase as its argument `kind`, and that prints this argument as a list.
+fn phrase_lists(text: &UiText, name: &str) -> bool {
+    matches!(text.argument("kind"), Datum::Nested(phrase) if catalog().lists(&phrase.key, name))
 }
 
 /// The node or the nodes in an argument of a text.

@@ -150,7 +150,7 @@ impl MessageFate {
             State::Arrived | State::Unrecorded => return self.answer(past),
         };
         let text = UiText::plain(key)
-            .with("kind", format!("why-not.name-{}", message.kind().script_name))
+            .with("kind", UiText::plain(format!("why-not.name-{}", message.kind().script_name)))
             .with("message", self.id.to_string())
             .with("from", message.from())
             .with("to", message.to());

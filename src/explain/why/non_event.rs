@@ -11,8 +11,8 @@ use super::inquiry::Inquiry;
 use super::subject::need_index;
 use super::{WhyAnswer, health};
 use crate::model::{
-    Datum, Diagnostic, Event, Facts, Named, NodeFacts, NodeId, NodeNames, Obstacle, QuestionArgument, UiText,
-    WhyNot, display_with_standard_names,
+    Command, Datum, Diagnostic, Event, Facts, Named, NodeFacts, NodeId, NodeNames, Obstacle,
+    QuestionArgument, UiText, WhyNot, display_with_standard_names,
 };
 use crate::protocol::classify::effective_timer;
 use crate::sim::parse::{CommandWords, Grammar, Word, error_at, expect_rest};
@@ -42,7 +42,7 @@ impl Named for NonEvent {
         for value in values.iter().take(parameters.len()) {
             match value {
                 Datum::Nothing => {}
-                Datum::Text(text) => write!(f, " {text}")?,
+                Datum::Command(text) => write!(f, " {text}")?,
                 value => write!(f, " {}", names.show(value))?,
             }
         }
@@ -111,7 +111,7 @@ impl NonEvent {
                     grammar.expect_node(&mut words)?.into()
                 }
                 QuestionArgument::Index => need_index(&mut words)?.into(),
-                QuestionArgument::Value => expect_rest(&mut words, "command")?.text.into(),
+                QuestionArgument::Value => Command::from(expect_rest(&mut words, "command")?.text).into(),
             });
         }
         words.expect_end()?;

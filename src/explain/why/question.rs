@@ -232,8 +232,8 @@ impl<'a> Survey<'a> {
         let mut questions = Vec::new();
         for violation in self.facts.safety.violations.iter().rev() {
             let guarantee = violation.guarantee;
-            let text =
-                UiText::plain("question.violation").with("kind", format!("guarantee.{guarantee}.name"));
+            let text = UiText::plain("question.violation")
+                .with("kind", UiText::plain(format!("guarantee.{guarantee}.name")));
             questions.push(Question::new(text, Part::Why(Subject::Guarantee(guarantee))));
         }
         questions

@@ -217,7 +217,7 @@ fn report(ending: Ending, help: Help, contact: NodeId, timing_faults: &[TimingFa
 /// The catalog entry `key`, with the result of a trial embedded as its argument `kind`.
 fn sentence(key: &'static str, result: UiText, help: Help, contact: NodeId) -> UiText {
     UiText::new(key, result.arguments)
-        .with("kind", result.key.into_owned())
+        .with("kind", UiText::plain(result.key))
         .with("way", Datum::Keyword(help.phrase_key()))
         .with("contact", contact)
         .with("will", Datum::Keyword(help.tense_key()))

@@ -1,6 +1,6 @@
 //! Typed access to the fields of a JSON object in a program's response, with an error that names each invalid field.
 
-use crate::model::{Ballot, Diagnostic, NodeId, NodeSet};
+use crate::model::{Ballot, Datum, Diagnostic, NodeId, NodeSet};
 use serde_json::Value;
 
 /// The fields of an object in an answer. Missing ones count as `null`.
@@ -17,9 +17,8 @@ impl AnswerFields<'_> {
         if let Some(fields) = self.0.as_object()
             && !fields.contains_key(name)
         {
-            let present: Vec<&str> = fields.keys().map(String::as_str).collect();
             let error = Diagnostic::from_key("written.missing-field").with("name", String::from(name));
-            return error.with("names", present.join(", "));
+            return error.with("names", Datum::texts(fields.keys()));
         }
 
         Diagnostic::about_word("written.field", &self.get(name).to_string()).with("name", String::from(name))

@@ -102,8 +102,7 @@ fn unchosen_commands(facts: &Facts) -> Vec<Vec<Datum>> {
 
 /// When a command was chosen, or why not. If it was requested several times, a request that is still open comes first.
 fn why_not_choose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
-    let [Datum::Text(text)] = arguments else { return Vec::new() };
-    let command = &Command::from(text.clone());
+    let [Datum::Command(command)] = arguments else { return Vec::new() };
     let open_request = waiting_requests(facts).find(|(_, value)| is_open_request(value, command, facts));
     if open_request.is_none() && is_chosen(&facts.safety, |value| has_text(value, command)) {
         return already_chosen(command, facts);
@@ -223,9 +222,7 @@ fn missing_acceptances(facts: &Facts, proposal: &dyn AnyEnvelope) -> Vec<Obstacl
     let accepted = ballots.proposed.get(ballot.to_key()).and_then(|values| values.first());
     let value = match (accepted, proposal.field("value")) {
         (Some(value), _) => value.clone(),
-        (None, Some(Datum::Text(command))) => {
-            SlotValue { command: Some(command.into()), ..SlotValue::default() }
-        }
+        (None, Some(Datum::Command(command))) => SlotValue { command: Some(command), ..SlotValue::default() },
         (None, _) => SlotValue::default(),
     };
     BallotObstacles::of_acceptances(&ballots, &value, ballot, Some(slot), facts).into_obstacles().collect()

@@ -6,7 +6,7 @@
 //!
 //! See [`Effects::because`] for how the bugs of all three roles are recorded for the explanation.
 
-use super::fields::{ACCEPTED, PROMISED, format_proposal};
+use super::fields::{ACCEPTED, PROMISED};
 use super::{Disk, Message, Out, Paxos, rules};
 use crate::model::{Ballot, BugSet, NodeSet, Reason};
 use crate::protocol::{Effects, Input, Protocol, World};
@@ -81,7 +81,7 @@ fn lose_state(disk: &mut Disk, out: &mut Out) {
     };
 
     let reason = out.because(&rules::RESTART).with_old_value("promised", disk.promised, &PROMISED);
-    reason.with_old_value("accepted", format_proposal(disk.accepted.as_ref()), &ACCEPTED).violated_by(bug);
+    reason.with_old_value("accepted", disk.accepted.as_ref(), &ACCEPTED).violated_by(bug);
 
     disk.promised = None;
     if *bug == rules::FORGET_ALL {

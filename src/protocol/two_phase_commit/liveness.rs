@@ -59,8 +59,7 @@ fn prospects(facts: &Facts) -> Vec<PossibleOutcome> {
 /// The outcome that a transaction commits. Its text includes the transaction's status.
 fn prospect(number: u64, facts: &Facts) -> PossibleOutcome {
     let status = status(number, facts);
-    // The argument `kind` embeds another catalog entry, which gets the remaining arguments.
-    let mut values = vec![("transaction", number.into()), ("kind", status.key.into_owned().into())];
+    let mut values = vec![("transaction", number.into()), ("kind", UiText::plain(status.key).into())];
     values.extend(status.arguments);
 
     let is_committed = move |facts: &Facts| !nodes_in_state("commit", number, facts).is_empty();

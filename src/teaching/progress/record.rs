@@ -155,7 +155,7 @@ pub(crate) fn looks_like_progress(text: &str) -> bool {
 fn damaged(cause: &'static str, line: usize) -> UiText {
     UiText::plain(DAMAGED)
         .of_kind(ErrorKind::ProgressDamaged)
-        .with("kind", String::from(cause))
+        .with("kind", UiText::plain(cause))
         .with("line", line)
 }
 

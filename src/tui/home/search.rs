@@ -151,7 +151,7 @@ fn findable() -> Vec<Findable> {
 pub fn situation_texts(situation: &situations::Situation) -> (UiText, UiText) {
     let key = format!("situation.{}", situation.name);
     let about = UiText::plain(format!("{key}-about"));
-    (UiText::plain(key).with("kind", format!("protocol.{}", situation.protocol())), about)
+    (UiText::plain(key).with("kind", UiText::plain(format!("protocol.{}", situation.protocol()))), about)
 }
 
 /// The label and the description of the item that switches to a theme.

@@ -130,7 +130,7 @@ impl Lab {
                 return Notice::Info(advice);
             }
             if self.has_untried_bug() {
-                let waiting = String::from(self.result_of_waiting());
+                let waiting = UiText::plain(self.result_of_waiting());
                 return Notice::Hint(UiText::plain("phase.idle-injected").with("kind", waiting));
             }
         }
@@ -145,7 +145,7 @@ impl Lab {
             }
             _ => "phase.over".into(),
         };
-        Notice::Info(advice.with("kind", String::from(self.result_of_waiting())))
+        Notice::Info(advice.with("kind", UiText::plain(self.result_of_waiting())))
     }
 
     /// The catalog key that says what an idle cluster would still do by itself.
@@ -309,7 +309,7 @@ impl Lab {
             } else {
                 "hint.replay-next"
             };
-            return Some(UiText::plain(key).with("kind", String::from(action)).with("node", event.node()));
+            return Some(UiText::plain(key).with("kind", UiText::plain(action)).with("node", event.node()));
         }
 
         if offers_phase {

@@ -3,8 +3,8 @@
 use super::Tradeoffs;
 use crate::experiments::tradeoffs::{Design, Figures, seconds, with_commas};
 use crate::i18n::MessageCatalog;
-use crate::model::{ReadMode, UiText};
-use crate::util::text::{distinct, join};
+use crate::model::{Datum, ReadMode, UiText};
+use crate::util::text::distinct;
 
 pub(super) struct Paragraph {
     /// Its first words, which stand out.
@@ -100,7 +100,7 @@ fn risk(design: &Design, figures: &Figures) -> Option<UiText> {
     } else {
         "tradeoffs.risk-site"
     };
-    Some(UiText::plain(key).with("names", join(critical_sites, ", ")))
+    Some(UiText::plain(key).with("names", Datum::texts(critical_sites)))
 }
 
 /// The figures of each design and what the clients do, for a screen that has no room for them beside the charts.

@@ -94,7 +94,7 @@ fn protocol(profile: &'static Profile) -> String {
     let options = profile.options.iter().map(|option| {
         [
             code(option.name),
-            option.valid_values(),
+            option.valid_values().join(", "),
             option.default_value.into(),
             text(format!("option.{}", option.name)),
         ]

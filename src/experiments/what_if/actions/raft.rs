@@ -145,7 +145,7 @@ pub fn describe_crash(before: &Raft, after: &Raft, actions: &mut Actions) {
 /// A text about the entries of a log after an index.
 fn about_entries(key: &'static str, log: &Log, after_index: u64) -> UiText {
     UiText::plain(key)
-        .with("range", Datum::range(after_index + 1, log.last_index()))
+        .with("range", Datum::Range(after_index + 1, log.last_index()))
         .with("count", log.last_index() - after_index)
         .with("entries", format_entries(log, after_index))
 }

@@ -13,7 +13,6 @@ use crate::explain::step::{
 use crate::model::{Datum, Event};
 use crate::protocol::classify::is_acknowledgment;
 use crate::sim::history::timeline::Timeline;
-use crate::util::text::join;
 use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
@@ -142,10 +141,10 @@ fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
 }
 
 /// Numbers as a list of ranges, such as `1–3, 5`.
-fn ranges(numbers: &BTreeSet<u64>) -> String {
+fn ranges(numbers: &BTreeSet<u64>) -> Vec<Datum> {
     let numbers = Vec::from_iter(numbers);
     let runs = numbers.chunk_by(|one, next| **one + 1 == **next);
-    join(runs.map(|run| Datum::range(*run[0], *run[run.len() - 1])), ", ")
+    runs.map(|run| Datum::Range(*run[0], *run[run.len() - 1])).collect()
 }
 
 /// Drops repeated statements, and lets nodes that did the same share one.

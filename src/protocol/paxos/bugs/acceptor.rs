@@ -9,7 +9,7 @@
 
 use crate::model::{Ballot, InjectedBug, NodeId, Rule};
 use crate::protocol::World;
-use crate::protocol::paxos::fields::{ACCEPTED, PROMISED, format_proposal};
+use crate::protocol::paxos::fields::{ACCEPTED, PROMISED};
 use crate::protocol::paxos::{Message, Out, Paxos, Proposal, rules};
 
 /// An answer to Propose that is the opposite of a correct acceptor's.
@@ -99,7 +99,7 @@ impl Paxos {
     fn report_without_promising(&self, from: NodeId, ballot: Ballot, out: &mut Out) {
         let reason = out.because(&rules::PROMISE).violated_by(&rules::NO_PROMISE).with("ballot", ballot);
         reason.with_old_value("promised", self.disk.promised, &PROMISED);
-        reason.with_old_value("reported", format_proposal(self.accepted()), &ACCEPTED);
+        reason.with_old_value("reported", self.accepted(), &ACCEPTED);
         self.send_unrecorded_promise(from, ballot, out);
     }
 
@@ -147,7 +147,7 @@ impl Paxos {
         reason.with_old_value("promised", self.disk.promised, &PROMISED).with("rule", rule.name);
         if *bug == rules::FIRST_COME_VOTE {
             reason.with("answer", if accepts { "accepts" } else { "refuses" });
-            reason.with_old_value("accepted", format_proposal(self.accepted()), &ACCEPTED);
+            reason.with_old_value("accepted", self.accepted(), &ACCEPTED);
         }
 
         if !accepts {

@@ -6,7 +6,7 @@
 
 use crate::model::{Ballot, Command, Datum, Field, InjectedBug, NodeId};
 use crate::protocol::paxos::explain::reasons::explain_ballot;
-use crate::protocol::paxos::fields::{PROPOSAL, format_proposal};
+use crate::protocol::paxos::fields::PROPOSAL;
 use crate::protocol::paxos::{Out, Paxos, Phase, Proposal, proposer, rules};
 use crate::protocol::{Effects, Protocol, World};
 
@@ -114,8 +114,7 @@ impl Paxos {
 
     /// Adds a bug, the reports that it saw and the value that it picked to the last reason.
     fn explain_wrong_value(&self, bug: &'static InjectedBug, value: &Command, out: &mut Out) {
-        let reports: Vec<Datum> =
-            self.reports.iter().map(|proposal| format_proposal(Some(proposal)).into()).collect();
+        let reports: Vec<Datum> = self.reports.iter().map(Datum::from).collect();
         out.last_reason().with("reports", reports).with("proposed", value).violated_by(bug);
     }
 

@@ -6,9 +6,7 @@
 //! `reading_new` and `reading_old` name a field in the same way, without adding a value. `with_text` replaces the rule's
 //! usual sentence with that of a special case. The strings are the names of the placeholders in those sentences.
 
-use super::fields::{
-    ACCEPTANCES, ACCEPTED, DECIDED, PROMISED, PROMISES, PROPOSAL, ROUND, SEEN, format_proposal,
-};
+use super::fields::{ACCEPTANCES, ACCEPTED, DECIDED, PROMISED, PROMISES, PROPOSAL, ROUND, SEEN};
 use super::rules;
 use crate::model::{Ballot, Command, NodeSet};
 use crate::protocol::paxos::roles::Role;
@@ -20,7 +18,7 @@ impl Paxos {
     /// A node starts with its disk.
     pub(crate) fn explain_restart(&self, out: &mut Out) {
         let reason = out.because(&rules::RESTART).with_old_value("promised", self.disk.promised, &PROMISED);
-        reason.with_old_value("accepted", format_proposal(self.disk.accepted.as_ref()), &ACCEPTED);
+        reason.with_old_value("accepted", self.disk.accepted.as_ref(), &ACCEPTED);
         reason.with_old_value("round", self.disk.highest_round, &ROUND);
         if self.role == Role::Proposer {
             reason.with_text("rule.paxos.restart-proposer");
@@ -56,7 +54,7 @@ impl Paxos {
         let reason = out.because(rule).with("ballot", ballot).with_old_value("promised", promised, &PROMISED);
 
         if promise_order == Ordering::Equal {
-            reason.with_old_value("reported", format_proposal(accepted), &ACCEPTED);
+            reason.with_old_value("reported", accepted, &ACCEPTED);
         } else if promise_order == Ordering::Less
             && let Some((accepted_ballot, value)) = accepted
         {

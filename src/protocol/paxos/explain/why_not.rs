@@ -117,8 +117,7 @@ fn values_passed_over(facts: &Facts) -> Vec<Vec<Datum>> {
 
 /// Why a node has proposed another value, or none.
 fn why_not_propose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
-    let [Datum::Node(node), Datum::Text(text), ..] = arguments else { return Vec::new() };
-    let value = &Command::from(text.clone());
+    let [Datum::Node(node), Datum::Command(value), ..] = arguments else { return Vec::new() };
     if let Err(refusal) = facts.config.check_proposer(*node) {
         return vec![Obstacle::Text(refusal)];
     }
@@ -180,8 +179,7 @@ fn chosen_at(value: &Command) -> EarlierEvent {
 
 /// Why a value is not chosen: another one is, no node proposes it, or too few have accepted it in one ballot.
 fn why_not_choose(facts: &Facts, arguments: &[Datum]) -> Vec<Obstacle> {
-    let [Datum::Text(text)] = arguments else { return Vec::new() };
-    let value = &Command::from(text.clone());
+    let [Datum::Command(value)] = arguments else { return Vec::new() };
     let chosen = &paxos_record(&facts.safety).chosen;
     if chosen.contains(value) {
         return vec![Obstacle::TextAtEvent(

@@ -111,7 +111,7 @@ impl Raft {
         let prev = request.prev_log_index();
         let reason = out.because(&rules::NOTHING_NEW).violated_by(&rules::TRUNCATE_ON_HEARTBEAT);
         reason.with_new_value("prev", prev, LOG.index(prev)).with("prev_term", request.prev_log_term);
-        reason.with("range", Datum::range(prev + 1, self.last_index()));
+        reason.with("range", Datum::Range(prev + 1, self.last_index()));
 
         self.disk.log.truncate(prev);
         out.persist(&self.disk);
@@ -131,7 +131,7 @@ impl Raft {
         // After a conflict, the correct steps have deleted the tail, so the bug puts it back.
         let had_conflict = self.disk.log.digest_at(last_new) != old_digest;
         if had_conflict {
-            let kept = Datum::range(last_new + 1, old_last);
+            let kept = Datum::Range(last_new + 1, old_last);
             out.because(&rules::DELETE_CONFLICT).with("range", kept).violated_by(&rules::KEEP_TAIL);
             self.push_all(&tail);
             out.persist(&self.disk);

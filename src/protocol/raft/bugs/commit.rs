@@ -68,7 +68,7 @@ impl Raft {
 
         let last_new = request.entries.last_index();
         if commit > last_new {
-            reason.with("range", Datum::range(last_new + 1, commit));
+            reason.with("range", Datum::Range(last_new + 1, commit));
             reason.violated_by(&rules::FOLLOWER_COMMIT_UNBOUNDED);
         } else if commit > request.leader_commit {
             reason.violated_by(&rules::COMMIT_ALL_SENT);
@@ -162,7 +162,7 @@ impl Raft {
     /// `clear-log`: deletes the whole log without remembering its last index, so that it begins again at 1.
     fn clear_log(&mut self, out: &mut Out) {
         let reason = out.because(&rules::COMMIT_BY_MAJORITY).violated_by(&rules::CLEAR_LOG);
-        reason.with("commit", self.commit_index).with("range", Datum::range(1, self.last_index()));
+        reason.with("commit", self.commit_index).with("range", Datum::Range(1, self.last_index()));
 
         self.disk.log = Log::default();
         self.disk.snapshot = None;

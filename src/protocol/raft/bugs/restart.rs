@@ -7,6 +7,7 @@
 //!
 //! [`Effects::because`]: crate::protocol::Effects::because
 
+use crate::model::Datum;
 use crate::protocol::raft::fields::{LOG, TERM, VOTE};
 use crate::protocol::raft::{Disk, Out, rules};
 
@@ -39,7 +40,7 @@ fn forget_last_entry(disk: &mut Disk, out: &mut Out) {
         return;
     }
 
-    let entry = disk.log.entry(last).map(ToString::to_string);
+    let entry = Datum::from(disk.log.entry(last));
     let reason =
         out.because(&rules::RESTART).violated_by(&rules::FORGET_SUFFIX).with("term", disk.current_term);
     reason.with("index", last).with_old_value("entry", entry, LOG.index(last));

@@ -31,7 +31,7 @@ impl Raft {
         }
 
         let reason = out.because(&rules::SNAPSHOT_FITS).violated_by(&rules::SNAPSHOT_DISCARDS_LOG);
-        reason.with("index", index).with_old_value("range", Datum::range(index + 1, last), LOG.index(last));
+        reason.with("index", index).with_old_value("range", Datum::Range(index + 1, last), LOG.index(last));
 
         self.disk.log = snapshot_log.clone();
         self.disk.snapshot = Some(request.snapshot.clone());

@@ -65,7 +65,7 @@ fn leader_only_appends(change: &NodeChange<'_>, _: &SafetyHistory) -> Option<Vio
         ("node", change.after.id.into()),
         ("term", term.into()),
         ("index", first_changed.into()),
-        ("entry", lost_entry.to_string().into()),
+        ("entry", lost_entry.into()),
     ])
 }
 
@@ -116,8 +116,8 @@ fn same_entries_applied(change: &NodeChange<'_>, history: &SafetyHistory) -> Opt
     Some(vec![
         ("node", change.after.id.into()),
         ("index", index.into()),
-        ("own", entry.to_string().into()),
-        ("first", first_entry.to_string().into()),
+        ("own", entry.into()),
+        ("first", first_entry.into()),
     ])
 }
 

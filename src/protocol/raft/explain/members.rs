@@ -92,7 +92,7 @@ fn about_configuration(key: &'static str, configuration: Configuration) -> UiTex
         Some(_) => "show.joint-list-and-learners",
     };
 
-    let mut text = UiText::plain(key).with("kind", String::from(description_key));
+    let mut text = UiText::plain(key).with("kind", UiText::plain(description_key));
     if let Some(joint) = joint {
         text.arguments.extend(joint.name_arguments());
     }

@@ -134,7 +134,7 @@ impl Raft {
         reason.with_old_value("own_term", log.term_at(index), LOG.index(index));
         reason
             .with("term", request.entries.term_at(index))
-            .with("range", Datum::range(index, log.last_index()));
+            .with("range", Datum::Range(index, log.last_index()));
     }
 
     /// Reports that a log was cut within its committed entries, if it was. This never happens in Raft, unless a rule was
@@ -143,7 +143,7 @@ impl Raft {
         let commit = self.commit_index;
         if index <= commit {
             let reason = out.because(&rules::COMMITTED_DELETED).with_new_value("commit", commit, &COMMIT);
-            reason.with("range", Datum::range(index, commit));
+            reason.with("range", Datum::Range(index, commit));
         }
     }
 
@@ -164,7 +164,7 @@ impl Raft {
         let reason = out.because(if has_new_entries { &rules::APPEND_ENTRIES } else { &rules::NOTHING_NEW });
         reason.with_new_value("prev", prev, LOG.index(prev)).with("prev_term", request.prev_log_term);
         if has_new_entries {
-            reason.with("range", Datum::range(last_known + 1, last)).with_new_value(
+            reason.with("range", Datum::Range(last_known + 1, last)).with_new_value(
                 "last",
                 last,
                 LOG.index(last),

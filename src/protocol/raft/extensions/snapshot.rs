@@ -44,7 +44,7 @@ impl Raft {
             return Ok(());
         }
 
-        let range = Datum::range(self.disk.snapshot_index() + 1, index);
+        let range = Datum::Range(self.disk.snapshot_index() + 1, index);
         let (_, members) = self.configuration_at(index, &out.world);
         let snapshot = Snapshot {
             log: self.applied.clone(),

@@ -10,8 +10,8 @@
 use super::names::{canonical_verb, displayed_verb, displayed_verbs, syntax_examples};
 use super::time::parse_time_range;
 use super::{ALL_VERBS, NAMES, SYNONYMS, Word, error_at};
-use crate::model::{Diagnostic, ErrorKind, NodeId, Profile};
-use crate::util::text::{join, parse_number};
+use crate::model::{Datum, Diagnostic, ErrorKind, NodeId, Profile};
+use crate::util::text::parse_number;
 
 /// The shortest abbreviation that gets a hint.
 const MIN_PREFIX: usize = 3;
@@ -61,7 +61,7 @@ fn is_node_out_of_range(error: &Diagnostic) -> bool {
 /// Adds the examples of a verb's syntax to an error.
 fn with_examples(error: Diagnostic, verb: &str) -> Diagnostic {
     let forms = syntax_examples(canonical_verb(verb).unwrap_or_default());
-    error.with("syntax", join(forms.map(|form| format!("`{form}`")), ", "))
+    error.with("syntax", Datum::texts(forms.map(|form| format!("`{form}`"))))
 }
 
 /// Completes the error for an unknown bug with the protocol, and with a few of its bugs if no spelling is near.
@@ -69,8 +69,8 @@ pub(crate) fn list_known_bugs(error: Diagnostic, profile: &Profile) -> Diagnosti
     const EXAMPLES: usize = 3;
 
     let error = error.with("protocol", profile.name);
-    let examples = join(profile.bugs().take(EXAMPLES).map(|bug| format!("`{}`", bug.name)), ", ");
-    if error.suggestion.is_some() || examples.is_empty() { error } else { error.with("syntax", examples) }
+    let examples = Datum::texts(profile.bugs().take(EXAMPLES).map(|bug| format!("`{}`", bug.name)));
+    if error.suggestion.is_some() || examples.length() == 0 { error } else { error.with("syntax", examples) }
 }
 
 /// The node that a name such as `2`, `S2` or `node2` stands for.

@@ -5,14 +5,13 @@
 //! placeholders, as in "No run with up to {{ crashes }} crashes does this ({{ states }} states)".
 
 use super::{Checker, CompletedSearch};
-use crate::model::{Diagnostic, UiText};
+use crate::model::{Datum, Diagnostic, UiText};
 use crate::search::Search;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::explore::{bound, numbers, run_search};
 use crate::teaching::lesson::format::{Explore, SearchProperty};
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::teaching::lesson::{file::LessonProblem, markup::PlaceholderContent};
-use crate::util::text::join;
 use toml::Spanned;
 
 /// The maximum number of states for all searches of a lesson together.
@@ -104,6 +103,6 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
     let Some((_, first)) = explore.text.all().next() else { return };
     let names = numbers(checker.lesson.setup.profile());
     let bounded = names.filter(|name| *name != "states" && bound(&explore.bounds, name).is_some());
-    let message = UiText::plain("check.explore-numbers").with("right", join(bounded, ", "));
+    let message = UiText::plain("check.explore-numbers").with("right", Datum::texts(bounded));
     checker.report(&first.source.span(), message);
 }

@@ -7,13 +7,12 @@
 use super::Checker;
 use super::mission::check_mission;
 use crate::diagram::Diagram;
-use crate::model::{AnyEnvelope, Diagnostic, ErrorKind, Event, Facts, MessageId, UiText};
+use crate::model::{AnyEnvelope, Datum, Diagnostic, ErrorKind, Event, Facts, MessageId, UiText};
 use crate::sim::Simulation;
 use crate::sim::history::HistoryReader;
 use crate::teaching::lesson::article::Excerpt;
 use crate::teaching::lesson::format::{Choice, SpannedExpr, Task, TaskKind};
 use crate::teaching::lesson::playthrough::{PlayedTask, Playthrough};
-use crate::util::text::join;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -99,8 +98,8 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
     }
 }
 
-fn ids(options: &[&Choice]) -> String {
-    join(options.iter().map(|option| option.id.get_ref()), ", ")
+fn ids(options: &[&Choice]) -> Datum {
+    Datum::texts(options.iter().map(|option| option.id.get_ref()))
 }
 
 /// Checks an exercise: its condition is false at the start, its solution reaches it, and merely delivering messages

@@ -3,9 +3,8 @@
 //! A session resolves `kill all`, `kill leader` and `transfer n2` by the state of its run. A lesson is parsed before it
 //! is played, so it cannot use these forms, and its errors must not recommend them.
 
-use crate::model::{Diagnostic, Facts, NodeSet};
+use crate::model::{Datum, Diagnostic, Facts, NodeSet};
 use crate::sim::parse::{CommandWords, Grammar, canonical_verb, parse};
-use crate::util::text::join;
 
 /// The verbs that take `all` in a session.
 const VERBS_WITH_ALL: [&str; 5] = ["crash", "restart", "pause", "resume", "wipe"];
@@ -19,10 +18,9 @@ pub(super) fn adapt_error(mut error: Diagnostic, line: &str, grammar: &Grammar) 
     }
 
     for (_, examples) in error.message.arguments.iter_mut().filter(|(name, _)| *name == "syntax") {
-        let listed = examples.to_string();
-        let usable =
-            listed.split(", ").filter(|example| !leaves_out_nodes(example.trim_matches('`'), grammar));
-        *examples = join(usable, ", ").into();
+        if let Datum::List(examples) = examples {
+            examples.retain(|example| !leaves_out_nodes(example.to_string().trim_matches('`'), grammar));
+        }
     }
     error
 }

@@ -317,7 +317,7 @@ fn record_key(view: &NodeView<'_>, givens: &Givens) -> &'static str {
 /// The change for which a participant has locked its account, or nothing.
 fn locked_change(view: &NodeView<'_>) -> Datum {
     match view.me.read(fields::LOCK.whole()) {
-        Datum::Text(change) => labels::short_command(&change, NodeNames::STANDARD).into(),
+        Datum::Command(change) => labels::short_command(&change, NodeNames::STANDARD).into(),
         _ => Datum::Nothing,
     }
 }

@@ -43,7 +43,7 @@ fn describe_messages(key: &'static str, steps: &[u64], timeline: &Timeline<'_>) 
     };
 
     let senders: NodeSet = messages().map(AnyEnvelope::from).collect();
-    let text = UiText::plain(key).with("kind", String::from(kind)).with("from", senders);
+    let text = UiText::plain(key).with("kind", UiText::plain(kind)).with("from", senders);
     (!steps.is_empty()).then(|| text.with("count", steps.len()))
 }
 

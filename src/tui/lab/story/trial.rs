@@ -41,9 +41,8 @@ impl Goal {
 
     fn text(self) -> UiText {
         match self {
-            Goal::Violation(guarantee) => {
-                UiText::plain("failure.goal").with("kind", format!("guarantee.{guarantee}.plain"))
-            }
+            Goal::Violation(guarantee) => UiText::plain("failure.goal")
+                .with("kind", UiText::plain(format!("guarantee.{guarantee}.plain"))),
             Goal::NoLeaderBefore(term) => UiText::plain("failure.goal-no-leader").with("term", term),
         }
     }

@@ -85,7 +85,9 @@ impl Ending {
 /// The sentences about a replay without a violation. Progress and linearizability are not checked in it.
 fn correct_verdict(story: &BugStory, skipped: u64) -> impl Iterator<Item = UiText> {
     let verdict = match story.subject.guarantee {
-        Some(guarantee) => UiText::plain("failure.holds").with("kind", format!("guarantee.{guarantee}.name")),
+        Some(guarantee) => {
+            UiText::plain("failure.holds").with("kind", UiText::plain(format!("guarantee.{guarantee}.name")))
+        }
         None => UiText::plain("failure.same-moves"),
     };
     let skipped = (skipped > 0).then(|| UiText::plain("failure.skipped").with("count", skipped));

@@ -68,7 +68,7 @@ fn logs(claim: &Claim<'_>, key: &str, random: &mut Rng) -> Option<bool> {
         let committed = &super::committed::committed_log(&run.states);
         conflict <= claim.number("index")
             && committed.digest_at(conflict) != own().log().unwrap().digest_at(conflict)
-            && claim.value("entry") == committed.entry(conflict).map(ToString::to_string).into()
+            && claim.value("entry") == committed.entry(conflict).into()
     };
 
     Some(match key.strip_prefix("why-not.")? {

@@ -230,9 +230,7 @@ fn entries(claim: &Claim<'_>, key: &str) -> Option<bool> {
                 && is_short_of_quorum(claim, claim.nodes("holders"))
         }
         "why-not.commit-leader" => commit(run.now(), "leader") < index() && is_open() && leads(),
-        "why.entry-held" => {
-            claim.value("value") == entry(run.now(), claim.node("node")).map(|it| it.to_string()).into()
-        }
+        "why.entry-held" => claim.value("value") == entry(run.now(), claim.node("node")).as_ref().into(),
         "why-not.applies-committed" => {
             !is_correct
                 || run.now().nodes.iter().all(|it| it.field("last_applied") == it.field("commit_index"))

@@ -97,7 +97,7 @@ fn about_cluster(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "question.violation" => {
             let mut names =
                 facts.safety.violations.iter().map(|it| format!("guarantee.{}.name", it.guarantee));
-            names.any(|name| claim.value("kind") == name.into())
+            names.any(|name| claim.value("kind") == UiText::plain(name).into())
         }
         "why.nobody-leads" => facts.leaders().next().is_none(),
         "question.chosen" => claim.value("values").items() == Some(answers::chosen(facts)),

@@ -125,8 +125,9 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "why-not.trial-loses" => Some(Ending::Lost),
         "why-not.trial-violates" => {
             let guarantees = run.now().profile.guarantees.iter();
-            let mut named =
-                guarantees.filter(|it| claim.value("kind") == format!("guarantee.{}.name", it.id).into());
+            let mut named = guarantees.filter(|it| {
+                claim.value("kind") == UiText::plain(format!("guarantee.{}.name", it.id)).into()
+            });
             Some(Ending::Violated(named.next().unwrap().id))
         }
         key if key.starts_with("why-not.tried-") => Some(Ending::Reached),
@@ -134,7 +135,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
     };
     let Question::WhyNot(word, values) = claim.question else { return None };
     let is_about_applying = (run.now().profile.name, *word) == ("multi-paxos", "choose")
-        && claim.value("kind") != String::from("why-not.then-chosen-slot").into();
+        && claim.value("kind") != UiText::plain("why-not.then-chosen-slot").into();
     let unapplied = if is_about_applying { slot_to_apply(run.now(), &values[0]) } else { None };
     let asked = match unapplied {
         Some(values) => Asked { run, word: "apply", values },

@@ -249,7 +249,7 @@ fn unnamed_learned_value(app: &State, screen: &str) -> Option<String> {
     for node in &facts.nodes {
         let title = format!("{} {}", node.id, app.catalog().get("diagram.knows"));
         let Some(top) = rows.iter().position(|row| row.contains(&format!("╔{title}"))) else { continue };
-        let Some(Datum::Text(learned)) = node.field("decided") else { continue };
+        let Some(Datum::Command(learned)) = node.field("decided") else { continue };
 
         // Each earlier card with a double frame has two edges.
         let (before, _) = rows[top].split_once(&format!("╔{title}"))?;

@@ -319,7 +319,8 @@ fn notice_has_all_gaps(frame: &Frame<'_>) -> Verdict {
     let dropped = frame.steps.iter().filter(|raw| raw.delivered().is_none()).filter_map(RawStep::message);
     each(dropped, |lost| {
         if prints(text, "value") {
-            is_named("names", lost.to(), text) && lost.field("text") == Some(argument(text, "value"))
+            is_named("names", lost.to(), text)
+                && lost.field("text").is_some_and(|command| command.text() == argument(text, "value").text())
         } else {
             is_named("others", lost.to(), text)
         }

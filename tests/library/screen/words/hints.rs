@@ -188,9 +188,9 @@ fn every_hint_fits_eighty_columns() {
         for (key, _) in catalog.all().filter(|(key, _)| key.starts_with("hint.") && !key.ends_with("-touch"))
         {
             let kind = if key.contains("replay") { "hint.replays-request" } else { "hint.harm-earlier" };
-            let texts =
-                [("node", "n1"), ("other", "main"), ("digits", "1-5"), ("name", "run-10"), ("kind", kind)];
+            let texts = [("node", "n1"), ("other", "main"), ("digits", "1-5"), ("name", "run-10")];
             let mut values: Vec<_> = texts.map(|(name, text)| (name, Datum::from(String::from(text)))).into();
+            values.push(("kind", UiText::plain(kind).into()));
             values.extend(["number", "count", "step", "ballot"].map(|name| (name, Datum::Number(4))));
 
             // Without a short form, this is the text itself.

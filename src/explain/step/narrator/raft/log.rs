@@ -63,9 +63,8 @@ fn refine_append(description: &mut StepDescription, old_log: &Log, log: &Log) {
     let Some(append) = description.action_mut(&APPEND_ENTRIES) else { return };
     append.set("start", old_log.last_index() + 1);
 
-    // The argument `range` is a number only if it has a single index.
     let last_index = append.number("last");
-    if *append.value("range") == Datum::Number(last_index) {
+    if *append.value("range") == Datum::Range(last_index, last_index) {
         match command_at(log, last_index) {
             Some(command) => append.set("command", command).set_outcome("rule.raft.append-entries.one"),
             None => append.set_outcome("rule.raft.append-entries.no-op"),
@@ -96,7 +95,7 @@ fn refine_kept_entries(description: &mut StepDescription, log: &Log) {
         let Some(action) = description.action_mut(rule) else { continue };
         let first_kept = action.number(end_of_message) + 1;
         if first_kept <= log.last_index() {
-            action.set("range", Datum::range(first_kept, log.last_index()));
+            action.set("range", Datum::Range(first_kept, log.last_index()));
             action.set_consequence("rule.raft.already-there.keeps");
         }
     }

@@ -106,7 +106,7 @@ fn promise_tile(
 
     let (promise, fate) = promises[&(ballot, acceptor)];
     let text = match promise.field("accepted_value") {
-        Some(value @ Datum::Text(_)) => {
+        Some(value @ Datum::Command(_)) => {
             let key = match fate {
                 Fate::Counted if is_outranked(promise, ballot, promises, source) => "table.older-report",
                 Fate::Counted => "table.reported",

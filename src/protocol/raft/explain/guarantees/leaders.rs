@@ -135,6 +135,6 @@ fn missing_entry_values(leader: &Raft, index: u64, entry: &Entry) -> ViolationVa
         ("node", leader.id.into()),
         ("term", leader.term().into()),
         ("index", index.into()),
-        ("entry", entry.to_string().into()),
+        ("entry", entry.into()),
     ]
 }

@@ -208,7 +208,7 @@ fn already_committed(raft: &Raft, index: u64) -> Vec<Obstacle> {
 
     // The committed entry may have replaced the one that the user has in mind.
     if let Some(entry) = raft.disk.log.entry(index) {
-        let sentence = about_entry("why.entry-held", raft.id, index).with("value", entry.to_string());
+        let sentence = about_entry("why.entry-held", raft.id, index).with("value", entry);
         obstacles.push(Obstacle::Text(sentence));
     }
     obstacles
@@ -223,9 +223,8 @@ fn committed_rival(raft: &Raft, index: u64, facts: &Facts) -> Option<Obstacle> {
     }
 
     // The server's entry is certain to be deleted only if all servers have followed the protocol.
-    let rival = committed.entry(conflict)?.to_string();
-    let sentence =
-        |key| about_entry(key, raft.id, index).with("conflict", conflict).with("entry", rival.clone());
+    let rival = committed.entry(conflict)?;
+    let sentence = |key| about_entry(key, raft.id, index).with("conflict", conflict).with("entry", rival);
     Some(Obstacle::FirstOf(vec![
         vec![Obstacle::TextIfAssumptionsHold(sentence("why-not.doomed"))],
         vec![Obstacle::Text(sentence("why-not.rival-committed"))],

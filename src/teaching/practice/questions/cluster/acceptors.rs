@@ -66,7 +66,7 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
 
 /// The answer that only these values can still be chosen.
 fn only_values(values: &[&str]) -> UiText {
-    text("only-values").with("names", values.join(", "))
+    text("only-values").with("names", Datum::texts(values))
 }
 
 /// Says which majority makes a proposer adopt a value, or that none does.

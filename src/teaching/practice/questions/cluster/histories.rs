@@ -1,13 +1,12 @@
 //! The question of whether a history of reads and writes is linearizable.
 
 use super::{Draft, text};
-use crate::model::UiText;
 use crate::model::linearizability::check::{Verdict, check};
 use crate::model::linearizability::operation::{Action, Initial, Operation};
 use crate::model::linearizability::sequential::sequential_order;
+use crate::model::{Datum, UiText};
 use crate::teaching::practice::givens::Givens;
 use crate::teaching::practice::rng::{Rng, shuffle};
-use crate::util::text::join;
 
 /// Each operation has a client of its own, so that the client names it.
 const CLIENTS: [&str; 5] = ["A", "B", "C", "D", "E"];
@@ -57,7 +56,7 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
     match check(&history, &Initial::default(), &never_cancel) {
         // If the order of the starts works, there is nothing to find.
         Verdict::Linearizable(order) if !works_in_start_order(&history) => {
-            let clients = join(order.iter().map(|index| &history[*index].client), ", ");
+            let clients = Datum::texts(order.iter().map(|index| &history[*index].client));
             let why = text("valid-order").with("list", clients);
             Some(yes_or_no(history, "overlap-allows", text("linearizable"), why))
         }

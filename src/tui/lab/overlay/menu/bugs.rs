@@ -19,7 +19,7 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
         items.push(MenuItem {
             heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
             checked,
-            description: std::iter::once(featured.consequence()).chain(sources(bug)).collect(),
+            description: std::iter::once(featured.consequence()).chain(bug.seen_in()).collect(),
             ..item(bug.title(), LabCommand::TryBug(bug, !checked))
         });
         last_heading = Some(featured.heading);
@@ -74,24 +74,21 @@ fn describe_change(code: &Pseudocode, line: &Line, bug: &InjectedBug) -> Vec<UiT
         "algorithm.removes"
     };
 
-    let mut texts = vec![UiText::plain(key).with("kind", code.line_key(line))];
+    let mut texts = vec![UiText::plain(key).with("kind", UiText::plain(code.line_key(line)))];
     if change.adds {
-        texts.push(UiText::plain("algorithm.new-line").with("kind", code.change_key(line, change)));
+        texts.push(
+            UiText::plain("algorithm.new-line").with("kind", UiText::plain(code.change_key(line, change))),
+        );
     }
     texts
-}
-
-/// The real systems that had a bug, if any.
-fn sources(bug: &InjectedBug) -> Option<UiText> {
-    (!bug.sources.is_empty()).then(|| UiText::plain("menu.seen-in").with("sources", bug.sources.join("; ")))
 }
 
 /// An item that injects or undoes a bug.
 fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
     let mut description = vec![UiText::plain(format!("bug.{}.about", bug.name))];
-    description.extend(sources(bug));
+    description.extend(bug.seen_in());
 
-    let label = UiText::plain("algorithm.bug").with("kind", bug.title().key.into_owned());
+    let label = UiText::plain("algorithm.bug").with("kind", bug.title());
     let label = label.with("name", String::from(bug.name));
     MenuItem {
         checked: lab.facts.injected_bugs.contains(&bug),

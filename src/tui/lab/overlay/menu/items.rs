@@ -99,7 +99,8 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
         .filter_map(|action| action_item(lab, action))
         .collect();
 
-    let switch = UiText::plain("menu.switch").with("kind", format!("protocol.{}", other_protocol(lab)));
+    let switch =
+        UiText::plain("menu.switch").with("kind", UiText::plain(format!("protocol.{}", other_protocol(lab))));
     items.extend(action_item(lab, LabAction::Protocol).map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, LabAction::EditLogs));
     for (situation, &key) in situations::offered_in(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
@@ -182,7 +183,8 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
         }
         protocol => format!("protocol.{protocol}"),
     };
-    let label = UiText::plain(format!("situation.{}", situation.name)).with("kind", protocol_key);
+    let label =
+        UiText::plain(format!("situation.{}", situation.name)).with("kind", UiText::plain(protocol_key));
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
     MenuItem { description, ..item(label, LabCommand::Situation(situation.for_cluster(&lab.facts.config))) }
 }

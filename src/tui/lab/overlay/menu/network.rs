@@ -156,7 +156,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
         let Some(&minority) = minority else { continue };
         let majority: NodeSet = nodes.iter().filter(|other| !minority.contains(*other)).collect();
         let about = UiText::plain("network.sides").with("minority", minority).with("majority", majority);
-        let label = UiText::plain(key).with("kind", String::from(role)).with("node", node);
+        let label = UiText::plain(key).with("kind", UiText::plain(role)).with("node", node);
         let partition = Event::Partition(PartitionGroups(vec![minority, majority]));
         items.push(command_item(lab, label, about, partition.into()));
     }

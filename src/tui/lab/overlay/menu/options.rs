@@ -21,7 +21,7 @@ pub fn label(option: &ProtocolOption, value: &str) -> UiText {
 
 fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
     UiText::plain("menu.option-about")
-        .with("kind", format!("option.{}", option.name))
+        .with("kind", UiText::plain(format!("option.{}", option.name)))
         .with("text", option.get(&lab.facts.config))
 }
 

@@ -6,6 +6,7 @@
 
 use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};
+use crate::model::Datum;
 use crate::tui::lab::context::{Context, with_keys};
 use crate::tui::widgets::paint::TextRows;
 use crate::util::text::join;
@@ -149,7 +150,7 @@ pub fn notes(cx: Context<'_>) -> Vec<String> {
     {
         let report = &verdicts.report;
         let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text)), &catalog.comma());
-        let values = [("sizes", join(&report.sizes, ", ").into()), ("untried", untried.into())];
+        let values = [("sizes", Datum::texts(&report.sizes)), ("untried", untried.into())];
         notes.push(catalog.fill("algorithm.scope", &values));
     }
 

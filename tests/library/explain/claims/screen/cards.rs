@@ -1,6 +1,6 @@
 //! Checks the status line and the cards.
 
-use super::raw::{accepted, field, is_majority, leads, part, voter_sets};
+use super::raw::{accepted, carries, field, is_majority, leads, part, voter_sets};
 use super::{Check, Claim};
 use synod::model::overview::Overview;
 use synod::model::{Datum, NodeFacts, NodeNames, UiText, labels};
@@ -80,7 +80,7 @@ fn line(name: &str) -> Option<Check> {
             claim.raw.sent().any(|it| {
                 it.kind().script_name == "propose"
                     && it.field("ballot") == Some(own_ballot(card(claim)))
-                    && it.field("value") == Some(claim.value("value"))
+                    && carries(it, "value", &claim.value("value"))
             })
         },
         "decided" => |claim| shows(claim, "decided"),

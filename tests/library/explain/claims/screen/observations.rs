@@ -1,6 +1,6 @@
 //! Checks what stands beside the entries and on the bands of ballots.
 
-use super::raw::{accepted, field, is_majority, last_index, part};
+use super::raw::{accepted, carries, field, is_majority, last_index, part};
 use super::{Check, Claim};
 use crate::explain::claims::committed::has_reached_majority;
 use crate::screen::course::true_labels::fate_of_promise;
@@ -272,7 +272,7 @@ fn has_replied(claim: Claim<'_>, kind: &str, test: impl Fn(&dyn AnyEnvelope) -> 
 }
 
 fn has_reported(claim: Claim<'_>) -> bool {
-    has_replied(claim, "promise", |it| it.field("accepted_value") == Some(claim.value("value")))
+    has_replied(claim, "promise", |it| carries(it, "accepted_value", &claim.value("value")))
 }
 
 fn has_fate(claim: Claim<'_>, fate: &str) -> bool {
@@ -297,7 +297,7 @@ fn is_wanted(claim: Claim<'_>) -> bool {
 fn is_proposed(claim: Claim<'_>) -> bool {
     let ballot = claim.value("ballot");
     claim.value("values").items().unwrap().iter().all(|value| {
-        sent_in(claim, "propose", ballot.clone()).any(|it| it.field("value").as_ref() == Some(value))
+        sent_in(claim, "propose", ballot.clone()).any(|it| carries(it, "value", value))
             || claim
                 .raw
                 .acceptors(&ballot, &Datum::Nothing)
@@ -315,7 +315,7 @@ fn band(key: &str) -> Option<Check> {
         "table.rejected-value" => |claim| {
             has_replied(claim, "refuse", |reply| {
                 let request = claim.raw.steps[reply.sent_in_step() as usize - 1].message.as_ref();
-                request.is_some_and(|it| it.field("value") == Some(claim.value("value")))
+                request.is_some_and(|it| carries(&**it, "value", &claim.value("value")))
             })
         },
         "table.promise-lost" | "table.report-lost" => |claim| has_fate(claim, "-lost"),

@@ -279,3 +279,8 @@ pub fn repairs_needed(cluster: &dyn Simulation) -> Option<usize> {
     }
     None
 }
+
+/// Whether a field of a message holds the command that the screen shows with this label.
+pub fn carries(message: &dyn AnyEnvelope, field: &str, label: &Datum) -> bool {
+    message.field(field).is_some_and(|command| command.to_string() == label.to_string())
+}

@@ -24,7 +24,7 @@ fn restraint(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
             let Some(Datum::Entries(sent)) = step.message.as_ref().and_then(|it| it.field("entries")) else {
                 return false;
             };
-            let kept = Datum::range(sent.last_index() + 1, after.log().unwrap().last_index());
+            let kept = Datum::Range(sent.last_index() + 1, after.log().unwrap().last_index());
             before.log() == after.log() && claim.value("range") == kept
         }),
         ("restart", "voted") => claim.each_step(|_, _, after| after.vote() == Some(claim.value("vote"))),

@@ -191,11 +191,9 @@ fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
 
 /// The commands in a mark's range, such as `3` or `3–5`, in the log of the node that took the explained step.
 fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
-    let (_, range) = mark.values.iter().find(|(name, _)| *name == "range")?;
-    let range = range.to_string();
-    let mut ends = range.split('–').filter_map(|end| end.parse::<u64>().ok());
-    let first = ends.next()?;
-    let last = ends.next().unwrap_or(first);
+    let &(_, Datum::Range(first, last)) = mark.values.iter().find(|(name, _)| *name == "range")? else {
+        return None;
+    };
 
     let (_, node) = cx.lab.explained_step()?.before_and_after.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
