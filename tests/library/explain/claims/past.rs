@@ -391,7 +391,7 @@ fn health(claim: &Claim<'_>, key: &str) -> Option<bool> {
 fn read(node: &NodeFacts, part: FieldPart) -> Datum {
     match (part.selector, node.read(part)) {
         (Selector::Index(index), _) if index <= node.snapshot_index() => {
-            node.log().unwrap().entry(index).map(ToString::to_string).into()
+            node.log().unwrap().entry(index).into()
         }
         (_, log @ Datum::Entries(_)) => log.last_index().into(),
         (_, value) => value,
