@@ -98,9 +98,10 @@ fn print_growth(name: &str, other: Option<OtherRun>, seconds: usize) -> State {
     }
 
     let lab = state.screens.lab().unwrap();
-    assert!(lab.clock.playing && lab.session.twin().is_some() == is_compared, "it is still playing");
-    let steps = lab.session.history().len() + lab.session.twin().map_or(0, |twin| twin.history().len());
-    let requests = lab.facts.clients.len();
+    assert!(lab.clock.playing && lab.run.session().twin().is_some() == is_compared, "it is still playing");
+    let steps =
+        lab.run.session().history().len() + lab.run.session().twin().map_or(0, |twin| twin.history().len());
+    let requests = lab.run.facts().clients.len();
     println!("| {name} | {at_start} | {} | {steps} | {requests} | {slowest_ms:.0} ms |", sizes.join(", "));
     state
 }
@@ -125,7 +126,7 @@ fn print_limit() {
             let twin = Some(OtherRun::SameFaults(variation));
             let ms = with_frame(&mut state, |state| state.screens.lab_mut().unwrap().compare(twin));
             let result =
-                if state.screens.lab().unwrap().session.twin().is_some() { "opens" } else { "refused" };
+                if state.screens.lab().unwrap().run.session().twin().is_some() { "opens" } else { "refused" };
             let peak = megabytes("VmHWM:");
             println!("| {writes} writes {name} | {other} | {result} | {alone_ms} ms | {ms:.0} ms | {peak} |");
         }

@@ -32,9 +32,9 @@ pub fn draw(
     }
 
     // Screen readers get the description of a lesson's page that shows everything.
-    let history = lab.session.history();
-    let everything = Visibility::all(lab.facts.profile, lab.facts.config.nodes);
-    let parts = ShownParts::new(Visibility { names: lab.facts.names.clone(), ..everything });
+    let history = lab.run.session().history();
+    let everything = Visibility::all(lab.run.facts().profile, lab.run.facts().config.nodes);
+    let parts = ShownParts::new(Visibility { names: lab.run.facts().names.clone(), ..everything });
     let (still, states) = parts.animate(history, (history.cursor(), history.cursor()), &|_| usize::MAX);
 
     let mut pictures = BTreeMap::new();

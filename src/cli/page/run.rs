@@ -20,8 +20,10 @@ use crate::sim::Step;
 use crate::sim::history::MomentId;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::script::{LocatedText, ScriptCommand};
+use crate::tui::lab::Lab;
+use crate::tui::lab::picture::slide;
 use crate::tui::lab::playback::transition::EarlierView;
-use crate::tui::lab::{Lab, captions, picture::slide};
+use crate::tui::lab::run::captions;
 use crate::util::text_layout::width;
 use minijinja::{Value, context};
 use std::collections::BTreeMap;
@@ -54,7 +56,7 @@ struct Slide {
     explanation: Option<Explanation>,
     /// Whether the lines went back in the run.
     is_back: bool,
-    /// The state after the lines, as [`Lab::origin`] gives it.
+    /// The state after the lines, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
     origin: (MomentId, usize),
     pictures: BTreeMap<Language, PictureMarkup>,
 }
@@ -156,11 +158,12 @@ fn skip_steps(session: &mut Session, lines: &mut LineReader, count: u64) -> Resu
 impl Deck<'_> {
     /// Runs a line that has these comments above it.
     fn run(&mut self, line: String, remarks: Vec<String>) -> Result<(), CommandError> {
-        let Some(command) = self.lab.session.parse(&line)? else { return Ok(()) };
+        let Some(command) = self.lab.run.session().parse(&line)? else { return Ok(()) };
         let has_caption = !remarks.is_empty() || !self.caption.is_empty();
         let is_shown = !matches!(command, ScriptCommand::SetClock(_) | ScriptCommand::Expect(_));
         if !has_caption && (!is_shown || names_its_events(&command)) {
-            self.steps_without_slide += play(&mut self.lab.session, command, &mut self.events_left)?;
+            self.steps_without_slide +=
+                play(self.lab.run.edit().without_journal(), command, &mut self.events_left)?;
             return Ok(());
         }
         self.add_phases()?;
@@ -168,10 +171,10 @@ impl Deck<'_> {
             return self.show(line, request.as_ref(), remarks);
         }
 
-        let (from, earlier_run) = self.lab.origin();
+        let (from, earlier_run) = self.lab.run.origin();
         let earlier = self.lab.view_before_key();
-        let count = play(&mut self.lab.session, command, &mut self.events_left)?;
-        let (to, run) = self.lab.origin();
+        let count = play(self.lab.run.edit().without_journal(), command, &mut self.events_left)?;
+        let (to, run) = self.lab.run.origin();
         slide::refresh(&mut self.lab, if run == earlier_run { count as usize } else { 0 });
         let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
 
@@ -190,7 +193,7 @@ impl Deck<'_> {
             self.slides.pop_if(|slide| slide.is_blank());
         }
 
-        let is_back = run == earlier_run && !self.lab.session.history().is_ancestor(from, to);
+        let is_back = run == earlier_run && !self.lab.run.session().history().is_ancestor(from, to);
         let steps = self.last_descriptions(count as usize);
         let explanation = if run == earlier_run && count > 0 { self.explain(earlier) } else { None };
         let remarks = self.caption.clone();
@@ -215,7 +218,7 @@ impl Deck<'_> {
     ) -> Result<(), CommandError> {
         let mut printed = BTreeMap::new();
         for &language in &self.languages {
-            printed.insert(language, self.lab.session.show(request, language.catalog())?);
+            printed.insert(language, self.lab.run.session().show(request, language.catalog())?);
         }
 
         if !remarks.is_empty() {
@@ -234,35 +237,35 @@ impl Deck<'_> {
         if self.steps_without_slide == 0 {
             return Ok(());
         }
-        let session = &mut self.lab.session;
+        let session = self.lab.run.edit().without_journal();
         let (last_step, now) = (session.cluster().step_count(), session.now());
         session.run(ScriptCommand::Back(std::mem::take(&mut self.steps_without_slide)), &mut |_| {})?;
 
-        while self.lab.facts.step < last_step {
+        while self.lab.run.facts().step < last_step {
             let earlier = self.lab.view_before_key();
-            let recorded = last_step - self.lab.facts.step;
+            let recorded = last_step - self.lab.run.facts().step;
             let count = slide::replay_phase(&mut self.lab, recorded)?;
             let explanation = self.explain(earlier);
             self.add(Slide { steps: self.last_descriptions(count), explanation, ..Slide::default() });
         }
 
         // Going back has forgotten any wait after the last step.
-        if now > self.lab.session.now() {
-            self.lab.session.run(ScriptCommand::SetClock(now), &mut |_| {})?;
+        if now > self.lab.run.session().now() {
+            self.lab.run.edit().without_journal().run(ScriptCommand::SetClock(now), &mut |_| {})?;
         }
         Ok(())
     }
 
     /// The words about the last steps. The picture begins to show those steps.
     fn explain(&mut self, earlier: Option<EarlierView>) -> Option<Explanation> {
-        if let Some(view) = earlier.filter(|_| self.is_animated(self.lab.cache.moment)) {
+        if let Some(view) = earlier.filter(|_| self.is_animated(self.lab.run.cache().moment)) {
             self.lab.start_transition(view);
         }
-        self.lab.shown_explanation().cloned()
+        self.lab.run.shown_explanation().cloned()
     }
 
     fn last_descriptions(&self, count: usize) -> Vec<StepDescription> {
-        let history = self.lab.session.history();
+        let history = self.lab.run.session().history();
         let timeline = Timeline::of(history);
         let steps =
             timeline.current_step_number().saturating_sub(count as u64) + 1..=timeline.current_step_number();
@@ -290,8 +293,8 @@ impl Deck<'_> {
         let pictures = lab_picture::draw(&mut self.lab, &self.languages, self.renderer);
         self.slides.push(Slide {
             pictures,
-            names: self.lab.session.names().clone(),
-            origin: self.lab.origin(),
+            names: self.lab.run.session().names().clone(),
+            origin: self.lab.run.origin(),
             ..slide
         });
     }
@@ -299,7 +302,7 @@ impl Deck<'_> {
     fn into_sheet(self, title: &str) -> Sheet {
         let mut sheet =
             Sheet::new(self.languages, |_| Heading { title: title.into(), subtitle: String::new() });
-        let session = &self.lab.session;
+        let session = self.lab.run.session();
 
         for slides in self.slides.chunk_by(|_, next| self.is_handout && next.continues_caption) {
             let Some(last) = slides.last() else { continue };

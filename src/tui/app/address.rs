@@ -14,6 +14,7 @@ use crate::teaching::practice::rules;
 use crate::tui::action::UiCommand;
 use crate::tui::home::navigation::{go_home, leave_lab, leave_practice, leave_tradeoffs};
 use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW, STATEMENTS};
+use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::{self, Lab, Notice};
 use crate::tui::lesson::{self as lesson_screen, LessonScreen};
 use crate::tui::practice::{self, Practice};
@@ -115,19 +116,19 @@ pub fn announce(state: &mut State, shown: Option<&str>) -> String {
 /// The address of a lab holds the script of the run on the screen, if that is short enough. Others may read it, so it
 /// has none of the lab's other runs.
 fn of_lab(lab: &Lab) -> String {
-    if lab.session.setup().recording.is_some() {
+    if lab.run.session().setup().recording.is_some() {
         return TRACE.into();
     }
     // Exporting a long run would be slow.
-    if lab.session.history().len() >= MAX_EVENTS {
+    if lab.run.session().history().len() >= MAX_EVENTS {
         return LAST_LAB.into();
     }
-    let script = lab.session.script_of_current_run();
-    let captions = lab.phases.captions.as_ref().map_or_default(|captions| captions.to_comments());
+    let script = lab.run.session().script_of_current_run();
+    let captions = lab.run.phases.captions.as_ref().map_or_default(|captions| captions.to_comments());
 
     // A link without captions is better than none.
     let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);
-    let suffix = if lab.has_run() && !lab.is_worth_resuming() { WATCHED } else { "" };
+    let suffix = if lab.run.has_run() && !lab.run.is_worth_resuming() { WATCHED } else { "" };
     fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}{suffix}", text.trim_end()))
 }
 
@@ -153,7 +154,7 @@ pub fn without_full_stop(address: &str) -> &str {
 
 fn runs_to_its_end(script: &str) -> bool {
     let (script, _) = migrate(script);
-    lab::captions::Captions::of_script(&script).is_ok_and(|(_, stop, _)| stop.is_none())
+    Captions::of_script(&script).is_ok_and(|(_, stop, _)| stop.is_none())
 }
 
 /// Opens an address while nothing else is open.
@@ -193,7 +194,7 @@ fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
         return Err(if may_be_cut_off() { cut_off } else { error });
     }
     let Some(lab) = state.screens.lab_mut() else { return Ok(()) };
-    lab.is_stock |= script.ends_with(WATCHED);
+    lab.run.is_stock |= script.ends_with(WATCHED);
     if matches!(lab.notice, Some(Notice::Stopped(CommandError::Invalid(_)))) && may_be_cut_off() {
         lab.refuse(cut_off);
     }
@@ -318,7 +319,7 @@ fn has_stopped_at(state: &mut State, lesson: &Lesson, task_id: &str) -> bool {
 /// Runs a script and opens the result in the lab. If a command fails, the lab opens there and says why.
 pub(super) fn open_script(state: &mut State, script: &str) -> Result<(), Diagnostic> {
     let (script, notice) = migrate(script);
-    let (session, stop, captions) = lab::captions::Captions::of_script(&script)?;
+    let (session, stop, captions) = Captions::of_script(&script)?;
 
     // A lesson below the lab would take this run for its own.
     close(state);

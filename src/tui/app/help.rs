@@ -190,8 +190,8 @@ fn lesson_pages(state: &State, facts: &Facts, room: Size) -> Vec<Page> {
 fn lab_pages(state: &State, lab: &Lab, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool, is_short: bool| {
         let mut left = sections_of(lab_rows(state, lab, is_short));
-        let nodes = marks::of_nodes(lab.facts.profile, state.theme, state.catalog());
-        let messages = marks::of_messages(lab.facts.profile, state.theme, state.catalog());
+        let nodes = marks::of_nodes(lab.run.facts().profile, state.theme, state.catalog());
+        let messages = marks::of_messages(lab.run.facts().profile, state.theme, state.catalog());
         if !has_two_columns {
             left.extend([nodes, messages]);
             return paginate(vec![left], state, room);

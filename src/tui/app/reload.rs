@@ -7,7 +7,7 @@ use super::{State, address, notify, own_lesson};
 use crate::model::Diagnostic;
 use crate::storage::journal::{Journal, JournalContents};
 use crate::teaching::lesson::runner::Bookmark;
-use crate::tui::lab::captions::Captions;
+use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::{self, Lab};
 use crate::tui::lesson::{self, LessonScreen};
 use crate::tui::practice::Practice;
@@ -99,13 +99,13 @@ fn has_unfinished_round(practice: &Practice) -> bool {
 impl OpenLesson {
     fn of(state: &State, screen: &LessonScreen) -> OpenLesson {
         let lesson = screen.runner.lesson();
-        let lab_of_turn = state.screens.lab().filter(|lab| lab.mode.task().is_some());
+        let lab_of_turn = state.screens.lab().filter(|lab| lab.run.mode.task().is_some());
         OpenLesson {
             id: screen.id().into(),
             own_text: own_lesson::is_open(state).then(|| lesson.file.text().into()),
             lone_task: screen.lone_task.map(|task| lesson.tasks[task].id.get_ref().clone()),
             is_on_track: screen.is_on_track,
-            bookmark: screen.runner.bookmark(lab_of_turn.map(|lab| &lab.session)),
+            bookmark: screen.runner.bookmark(lab_of_turn.map(|lab| lab.run.session())),
             is_in_lab: lab_of_turn.is_some(),
         }
     }
@@ -141,9 +141,9 @@ impl OpenLab {
     /// `None` if the lab has no journal.
     fn of(lab: &Lab) -> Option<OpenLab> {
         Some(OpenLab {
-            journal: lab.commands.journal.contents()?,
-            captions: lab.phases.captions.as_ref().map_or_default(|captions| captions.to_comments()),
-            is_worth_resuming: lab.is_worth_resuming(),
+            journal: lab.run.journal.contents()?,
+            captions: lab.run.phases.captions.as_ref().map_or_default(|captions| captions.to_comments()),
+            is_worth_resuming: lab.run.is_worth_resuming(),
         })
     }
 
@@ -155,7 +155,7 @@ impl OpenLab {
         let journal = Journal::continuing(&state.settings, self.journal);
         lab::update::open_with_journal(state, session, journal, None);
         if let Some(lab) = state.screens.lab_mut() {
-            lab.is_stock = !self.is_worth_resuming;
+            lab.run.is_stock = !self.is_worth_resuming;
             lab.show_captions(captions);
         }
         true

@@ -124,7 +124,7 @@ fn has_filter(state: &State) -> bool {
 fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     let lab = state.screens.lab()?;
     // After a task, `enter` continues like `space`, unless the learner has selected or opened something.
-    let is_done = lab.is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
+    let is_done = lab.run.mode.is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
     if key.code == KeyCode::Enter && is_done {
         return bind("keys.go-on", UiCommand::LabCommand(LabCommand::Continue));
     }
@@ -149,12 +149,14 @@ fn close_label(state: &State, lab: &Lab) -> &'static str {
         return "keys.close";
     }
     match state.screens.below_lab() {
-        Screen::Lesson(_) if lab.mode.mission().is_some() && !lab.has_open_goal() => "mission.continue",
+        Screen::Lesson(_) if lab.run.mode.mission().is_some() && !lab.run.mode.has_open_goal() => {
+            "mission.continue"
+        }
         Screen::Lesson(_) => "keys.to-lesson",
         // Closing returns to the practice case that the run belongs to.
         Screen::Practice(_) => "keys.close",
         Screen::Tradeoffs(_) => "tradeoffs.key-return",
-        _ if lab.is_fact_check() => "article.key-return",
+        _ if lab.run.mode.is_fact_check() => "article.key-return",
         _ => state.home.label_from_lab(lab),
     }
 }

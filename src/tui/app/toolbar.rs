@@ -64,8 +64,10 @@ impl Toolbar {
 /// Whether `esc` leads somewhere that neither Home nor the main button does.
 fn returns_elsewhere(state: &State) -> bool {
     match state.screens.below_help() {
-        Screen::Lab(lab) if lab.is_anything_open() || lab.is_fact_check() => true,
-        Screen::Lab(lab) => !lab.is_task_solved() && !matches!(state.screens.below_lab(), Screen::Home),
+        Screen::Lab(lab) if lab.is_anything_open() || lab.run.mode.is_fact_check() => true,
+        Screen::Lab(lab) => {
+            !lab.run.mode.is_task_solved() && !matches!(state.screens.below_lab(), Screen::Home)
+        }
         _ => false,
     }
 }
@@ -79,9 +81,9 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         Screen::Lesson(screen) => vec![back("←"), next_button(state, screen)],
         Screen::Practice(_) => vec![back("←"), main("space", "keys.go-on")],
         Screen::Lab(lab) => {
-            let forward = if lab.is_task_solved() {
+            let forward = if lab.run.mode.is_task_solved() {
                 main("space", "keys.go-on")
-            } else if lab.is_watching() {
+            } else if lab.run.is_watching() {
                 main("g", "keys.go-on")
             } else {
                 main("→", "keys.phase")

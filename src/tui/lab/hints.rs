@@ -1,19 +1,14 @@
-//! What the lab does when the cluster is idle, and the hint that suggests what to try next.
-//!
-//! A cluster is *idle* if no message or timer is pending. So that `space` still does something, the lab then offers an
-//! event of its own, usually a client's request.
+//! The hint that suggests what to try next, and the advice for a cluster that is idle or has stalled.
 //!
 //! The hint below the map depends only on the state of the lab. If the user has gone back, the steps after the current
 //! one are *recorded*, and the hint says which of them will be replayed. During playback it says what the keys do.
 //! Otherwise it suggests one of the [`experiments`] or the next stop of the [`tour`], or it stays empty.
 
 use super::panes::Pane;
-use super::requests::serves;
 use super::{Lab, Notice};
-use crate::model::{Datum, Event, Facts, NodeId, UiText};
+use crate::model::{Datum, Event, Facts, UiText};
 use crate::tui::widgets::hit_map::HitMap;
-use experiments::MESSAGE_KEYS_HINT;
-use experiments::node_hint;
+use experiments::{MESSAGE_KEYS_HINT, node_hint};
 
 mod experiments;
 mod stalls;
@@ -55,74 +50,9 @@ pub(super) fn pointless_beside(picture: &HitMap) -> impl Iterator<Item = &'stati
 }
 
 impl Lab {
-    /// The event that `space` causes if no message or timer is pending: a client request, or else whatever gets
-    /// a node running again. It is journaled like any other event, so saved runs do not depend on this choice.
-    pub fn ready_event(&self) -> Option<Event> {
-        // In a lesson's task, only the learner acts.
-        if self.mode.task().is_some() {
-            return None;
-        }
-        if self.is_replaying() || self.has_scheduled_event() {
-            return None;
-        }
-        self.wake_up_event()
-    }
-
-    /// Whether a message or a timer is due at some time.
-    fn has_scheduled_event(&self) -> bool {
-        self.session.cluster().next_event().is_some()
-    }
-
-    /// Whether the run is a trace of a real system, which the lab only shows.
-    fn shows_trace(&self) -> bool {
-        self.session.setup().recording.is_some()
-    }
-
-    /// Whether the run has taken no step, and its nodes were not given an initial state.
-    fn is_blank_run(&self) -> bool {
-        let initial_states = &self.session.setup().given_state;
-        self.session.history().cursor() == 0 && initial_states.is_empty()
-    }
-
-    /// The event that gives an idle cluster something to do: a request if a node would serve it, or else resuming or
-    /// restarting a node. The selected node is preferred.
-    fn wake_up_event(&self) -> Option<Event> {
-        let request = self.request_to(self.recipient().node);
-        if self.is_servable_request(&request) {
-            return Some(request);
-        }
-
-        let mut selected_first = self.facts.node(self.selection.node).into_iter().chain(&self.facts.nodes);
-        match selected_first.find(|node| !node.up || node.paused) {
-            Some(paused) if paused.up => Some(Event::Resume(paused.id)),
-            Some(crashed) => Some(Event::Restart(crashed.id)),
-            None => Some(request),
-        }
-    }
-
-    /// The request that `→` sends unasked: the first one of a run that cannot begin without it. The screen announces it.
-    pub(crate) fn opening_request(&self) -> Option<Event> {
-        let has_had_requests = !self.facts.clients.is_empty();
-        if self.shows_trace() || self.is_replaying() || has_had_requests || self.mode.mission().is_some() {
-            return None;
-        }
-
-        let needs_request = self.is_blank_run() || self.ready_event().is_some();
-        if !needs_request {
-            return None;
-        }
-        self.wake_up_event().filter(|event| self.is_servable_request(event))
-    }
-
-    /// Whether an event is a request that its node would not reject.
-    pub(super) fn is_servable_request(&self, event: &Event) -> bool {
-        let Event::Request(node, _) = event else { return false };
-        self.facts.node(*node).is_some_and(serves)
-    }
-
     /// Says that waiting would change nothing, and what to do instead.
     pub(crate) fn idle_advice(&self) -> Notice {
-        if !self.shows_trace() {
+        if !self.run.shows_trace() {
             if let Some(hint) = self.recovery_hint() {
                 return Notice::Hint(hint);
             }
@@ -135,9 +65,9 @@ impl Lab {
             }
         }
 
-        let event = if self.shows_trace() { None } else { self.wake_up_event() };
+        let event = if self.run.shows_trace() { None } else { self.run.wake_up_event(self.selection.node) };
         let advice = match &event {
-            Some(request @ Event::Request(node, _)) if self.is_servable_request(request) => {
+            Some(request @ Event::Request(node, _)) if self.run.is_servable_request(request) => {
                 node_hint("phase.idle", *node)
             }
             Some(Event::Restart(node)) => {
@@ -150,63 +80,55 @@ impl Lab {
 
     /// The catalog key that says what an idle cluster would still do by itself.
     fn result_of_waiting(&self) -> &'static str {
-        let mut timers = self.facts.nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
+        let mut timers = self.run.facts().nodes.iter().filter(|node| node.up).flat_map(|node| &node.timers);
         let has_heartbeat_timer = timers.any(|(timer, _)| timer.is_heartbeat);
-        if self.compared_run.is_some() {
+        if self.run.compared_run().is_some() {
             "versus.idle"
         } else if has_heartbeat_timer {
             "phase.only-heartbeats"
-        } else if self.has_scheduled_event() {
+        } else if self.run.has_scheduled_event() {
             "phase.no-change"
         } else {
             "phase.nothing-more"
         }
     }
 
-    /// The node at which the next step happens, unless it delivers a message.
-    pub fn next_node(&self) -> Option<NodeId> {
-        if let Some(event) = self.ready_event() {
-            return event.node();
-        }
-        let (event, _) = self.session.cluster().next_event()?;
-        event.node()
-    }
-
     /// The hint for the current state. The first case that applies decides.
     pub(crate) fn suggestion(&self) -> Option<UiText> {
-        if self.mode.task().is_some() || self.shows_trace() {
+        if self.run.mode.task().is_some() || self.run.shows_trace() {
             return None;
         }
         if self.clock.playing {
             return Some(self.playing_hint());
         }
-        if let Some(conclusion) = self.conclusion() {
+        if let Some(conclusion) = self.run.conclusion() {
             return Some(conclusion);
         }
-        if let Some(story) = self.story() {
-            return Some(self.story_hint(story));
+        if let Some(story) = self.run.story() {
+            return Some(self.run.story_hint(story));
         }
-        if self.failing_run().is_some() || (self.shows_verdicts() && self.timer_bug_situation().is_some()) {
+        if self.failing_run().is_some() || (self.shows_verdicts() && self.run.timer_bug_situation().is_some())
+        {
             return Some("hint.watch-failure".into());
         }
 
-        if let Some(hint) = self.script_hint() {
+        if let Some(hint) = self.run.script_hint() {
             return Some(hint);
         }
         // A caption needs the row, and the class should not read what comes next.
-        if self.cache.moment > 0 && self.caption().is_some() {
+        if self.run.cache().moment > 0 && self.run.caption().is_some() {
             return None;
         }
 
-        let history = self.session.history();
+        let history = self.run.session().history();
         // An introduction already says to press `→`.
-        if self.introduction().is_some() {
+        if self.run.introduction().is_some() {
             return None;
         }
         if history.is_empty() {
             return self.notation_hint();
         }
-        if self.is_replaying() {
+        if self.run.is_replaying() {
             return self.replay_hint();
         }
 
@@ -218,7 +140,7 @@ impl Lab {
         if let Some(hint) = self.injection_hint().or_else(|| self.messages_after_crash_hint()) {
             return Some(hint);
         }
-        if let Some(acceptor) = self.shown_explanation().and_then(|words| words.late_reporter) {
+        if let Some(acceptor) = self.run.shown_explanation().and_then(|words| words.late_reporter) {
             return Some(node_hint("hint.late-promise", acceptor));
         }
         self.urgent_experiment().or_else(|| self.tour_hint()).or_else(|| self.notation_hint())
@@ -226,37 +148,38 @@ impl Lab {
 
     /// Explains a ballot number and then the bar of a timer, each once, in the first phases of a run.
     fn notation_hint(&self) -> Option<UiText> {
-        let facts = &self.facts;
+        let facts = self.run.facts();
         if let Some(ballot) = opening_ballot(facts) {
             return Some(UiText::plain("hint.ballot").with("ballot", ballot));
         }
 
         // Where a request opens the run, the first timer starts with it.
         let last_step = if facts.clients.len() == 1 { facts.nodes.len() as u64 + 1 } else { 0 };
-        let last_event = self.session.history().last_step().map(|step| &step.event);
+        let last_event = self.run.session().history().last_step().map(|step| &step.event);
         let follows_fault =
             last_event.is_some_and(|it| !matches!(it, Event::Request(..) | Event::Deliver(_)));
         let is_new = !self
-            .cache
+            .run
+            .cache()
             .facts_before
             .as_deref()
             .is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
 
-        let is_due = facts.step <= last_step && is_new && !follows_fault && self.compared_run.is_none();
+        let is_due = facts.step <= last_step && is_new && !follows_fault && self.run.compared_run().is_none();
         (is_due && has_timer_bar(facts)).then(|| TIMER_HINT.into())
     }
 
     /// A hint that names the digits which select nodes, such as `1-5`.
     fn digits_hint(&self, key: &'static str) -> UiText {
-        UiText::plain(key).with("digits", format!("1-{}", self.facts.nodes.len()))
+        UiText::plain(key).with("digits", format!("1-{}", self.run.facts().nodes.len()))
     }
 
     /// What the keys do during playback.
     fn playing_hint(&self) -> UiText {
-        if self.is_replaying() {
+        if self.run.is_replaying() {
             return "hint.playing-recorded".into();
         }
-        match self.facts.down().iter().next() {
+        match self.run.facts().down().iter().next() {
             Some(node) => self.restart_hint(node, "hint.playing-restart", "hint.playing-select-restart"),
             None => self.digits_hint("hint.playing").with("node", self.selection.node),
         }
@@ -264,41 +187,41 @@ impl Lab {
 
     /// Right after a bug is injected, offers its story. After the story, offers the way back to a healthy cluster.
     fn injection_hint(&self) -> Option<UiText> {
-        let is_injection = matches!(self.session.history().last_step()?.event, Event::InjectBug(_));
+        let is_injection = matches!(self.run.session().history().last_step()?.event, Event::InjectBug(_));
         if !is_injection || self.shows_verdicts() || self.check_verdicts_apply().is_err() {
             return None;
         }
-        Some(UiText::plain(if self.has_seen_bugs_fail() { "hint.remove-bug" } else { "hint.injected" }))
+        Some(UiText::plain(if self.run.has_seen_bugs_fail() { "hint.remove-bug" } else { "hint.injected" }))
     }
 
     /// Whether the user has only stepped since injecting a bug, and has not seen it fail.
     fn has_untried_bug(&self) -> bool {
-        if self.facts.injected_bugs.is_empty() || !self.facts.safety.violations.is_empty() {
+        if self.run.facts().injected_bugs.is_empty() || !self.run.facts().safety.violations.is_empty() {
             return false;
         }
-        matches!(self.last_user_action(), Some(Event::InjectBug(_)))
-            && !self.has_seen_bugs_fail()
+        matches!(self.run.last_user_action(), Some(Event::InjectBug(_)))
+            && !self.run.has_seen_bugs_fail()
             && self.check_verdicts_apply().is_ok()
     }
 
     /// Whether the next recorded step is something that the user did, and the cluster could continue without it.
     pub(crate) fn can_skip_recorded_action(&self) -> bool {
-        let Some(next_event) = self.recorded_events().next() else { return false };
+        let Some(next_event) = self.run.recorded_events().next() else { return false };
         let is_user_action = replayed_action_key(next_event).is_some();
-        is_user_action && self.has_scheduled_event()
+        is_user_action && self.run.has_scheduled_event()
     }
 
     /// Says which of the user's recorded actions `→` will replay, and how to do something else.
     fn replay_hint(&self) -> Option<UiText> {
-        let situation = self.phases.situation.as_ref();
-        let is_in_situation = situation.is_some_and(|situation| self.cache.moment < situation.end);
+        let situation = self.run.phases.situation.as_ref();
+        let is_in_situation = situation.is_some_and(|situation| self.run.cache().moment < situation.end);
         // A prepared situation does not give away what comes after its next step.
         let horizon = if is_in_situation { 1 } else { REPLAY_HORIZON };
 
         // Since `→` plays a phase, `←` is often expected to take one back.
-        let offers_phase = self.has_stepped_back() && self.cache.moment > 0;
+        let offers_phase = self.run.has_stepped_back() && self.run.cache().moment > 0;
 
-        for (steps_ahead, event) in self.recorded_events().take(horizon).enumerate() {
+        for (steps_ahead, event) in self.run.recorded_events().take(horizon).enumerate() {
             let Some(action) = replayed_action_key(event) else { continue };
             let key = if steps_ahead > 0 && offers_phase {
                 "hint.stepped-back-later"
@@ -320,8 +243,8 @@ impl Lab {
 
     /// Right after a crash, points out that the messages which the node has sent are still in flight.
     fn messages_after_crash_hint(&self) -> Option<UiText> {
-        let Event::Crash(node) = self.session.history().last_step()?.event else { return None };
-        let count = self.left_in_flight(node).len();
+        let Event::Crash(node) = self.run.session().history().last_step()?.event else { return None };
+        let count = self.run.left_in_flight(node).len();
         if count == 0 {
             return None;
         }

@@ -23,12 +23,12 @@ pub struct MissionStatus {
     /// Whether a win from here would earn no credit.
     counts_played_move: bool,
     /// Whether `R` gives up the endings that earn no credit.
-    starts_afresh: bool,
+    pub(super) starts_afresh: bool,
     /// The state in which the goal of the other ending has replaced a missed one, while it does.
     diverted_at: Option<MomentId>,
     /// The move that a hint has offered, and the state for which it did. It outlasts the offer, so that the prompt and
     /// the menu can suggest it.
-    offered_move: Option<(MomentId, Event)>,
+    pub(super) offered_move: Option<(MomentId, Event)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,37 +84,7 @@ impl Lab {
 
     /// Goes back to a state. A new branch keeps the later steps from being replayed.
     fn branch_off_at(&mut self, moment: MomentId) {
-        self.run(ScriptCommand::Goto(moment as u64));
-        self.run(ScriptCommand::Branch(self.session.history().default_branch_name()));
-    }
-
-    /// The move that a hint has offered in this state.
-    fn offered_move(&self) -> Option<&Event> {
-        let (moment, event) = self.mode.mission()?.offered_move.as_ref()?;
-        (*moment == self.session.history().cursor()).then_some(event)
-    }
-
-    /// In a mission, the value that a hint has offered, or else an unused one that suits the lesson.
-    pub(super) fn unused_story_value(&self) -> Option<String> {
-        match self.offered_move() {
-            Some(Event::Request(_, value)) => Some(value.to_string()),
-            _ => self.unused_lesson_value(),
-        }
-    }
-
-    fn unused_lesson_value(&self) -> Option<String> {
-        let task = self.mode.task().filter(|_| self.mode.mission().is_some())?;
-        task.lesson.unused_value(task.index, &self.facts)
-    }
-
-    /// Whether `R` would change the run of a mission, or its goals.
-    pub(super) fn can_rewind_mission(&self) -> bool {
-        let Some(mission) = self.mode.mission() else { return false };
-        mission.starts_afresh || (!mission.is_at_start && mission.stage != Stage::Solved)
-    }
-
-    /// Whether the lab is open for a mission that has goals left.
-    pub(crate) fn has_open_goal(&self) -> bool {
-        self.mode.mission().is_some_and(|mission| mission.stage != Stage::Solved)
+        self.run_command(ScriptCommand::Goto(moment as u64));
+        self.run_command(ScriptCommand::Branch(self.run.session().history().default_branch_name()));
     }
 }

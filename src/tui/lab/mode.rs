@@ -1,8 +1,6 @@
 //! What the lab is open for: free play, an exercise or a mission.
 
-use super::Lab;
-use super::mission::MissionStatus;
-use crate::experiments::tradeoffs::seconds;
+use super::mission::{MissionStatus, Stage};
 use crate::model::UiText;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::{Lesson, Runner};
@@ -34,7 +32,7 @@ pub struct Task {
 
 impl Task {
     /// The task that a lesson has reached.
-    pub(super) fn of(runner: &Runner) -> Task {
+    pub(crate) fn of(runner: &Runner) -> Task {
         let is_solved = runner.learner_run().is_some_and(|turn| turn.attempt.reached.is_some());
         Task { lesson: runner.lesson().clone(), index: runner.position().task, is_solved }
     }
@@ -55,53 +53,62 @@ impl Mode {
         }
     }
 
-    pub(super) fn mission_mut(&mut self) -> Option<&mut MissionStatus> {
+    pub(crate) fn mission_mut(&mut self) -> Option<&mut MissionStatus> {
         if let Mode::Mission(_, status) = self { Some(status) } else { None }
     }
 
-    pub(super) fn title(&self) -> &[UiText] {
+    pub(crate) fn title(&self) -> &[UiText] {
         match self {
             Mode::Free { title } => title,
             Mode::Timed | Mode::FactCheck | Mode::AfterLesson | Mode::Exercise(_) | Mode::Mission(..) => &[],
         }
     }
-}
 
-impl Lab {
     pub(crate) fn is_fact_check(&self) -> bool {
-        matches!(self.mode, Mode::FactCheck)
+        matches!(self, Mode::FactCheck)
     }
 
     /// Whether a page has opened the lab to show one run, so that the way back must be in view.
-    pub(super) fn is_detour(&self) -> bool {
-        matches!(self.mode, Mode::FactCheck | Mode::AfterLesson)
-    }
-
-    /// The simulated time, if it is shown.
-    pub(super) fn shown_time(&self) -> Option<String> {
-        matches!(self.mode, Mode::Timed).then(|| format!("{} s", seconds(self.session.now())))
+    pub(crate) fn is_detour(&self) -> bool {
+        matches!(self, Mode::FactCheck | Mode::AfterLesson)
     }
 
     /// Why the lesson forbids a command, if it does.
     pub fn forbidden(&self, command: &ScriptCommand) -> Option<UiText> {
-        let task = self.mode.task()?;
+        let task = self.task()?;
         task.lesson.allows(task.index, command).err()
     }
 
     /// Rewords a text for a task whose page hides a field that the text names.
     pub(crate) fn put_in_known_terms(&self, text: &mut UiText) {
-        if let Some(task) = self.mode.task() {
+        if let Some(task) = self.task() {
             task.lesson.leave_out_hidden_fields(task.index, text);
         }
     }
 
     /// Whether the lab is open for an exercise or a mission that has nothing left to do.
     pub(crate) fn is_task_solved(&self) -> bool {
-        self.mode.task().is_some_and(|task| task.is_solved) && !self.has_open_goal()
+        self.task().is_some_and(|task| task.is_solved) && !self.has_open_goal()
     }
 
     /// Whether the lab is open for an exercise, in which the learner causes every event and the clock is paused.
     pub(crate) fn is_exercise(&self) -> bool {
-        matches!(self.mode, Mode::Exercise(_))
+        matches!(self, Mode::Exercise(_))
+    }
+
+    /// Whether the lab is open for a mission that has goals left.
+    pub(crate) fn has_open_goal(&self) -> bool {
+        self.mission().is_some_and(|mission| mission.stage != Stage::Solved)
+    }
+
+    /// Whether `R` would change the run of a mission, or its goals.
+    pub(crate) fn can_rewind_mission(&self) -> bool {
+        let Some(mission) = self.mission() else { return false };
+        mission.starts_afresh || (!mission.is_at_start && mission.stage != Stage::Solved)
+    }
+
+    /// Why the lesson forbids one of these commands, if it does.
+    pub(crate) fn first_forbidden(&self, commands: &[ScriptCommand]) -> Option<UiText> {
+        commands.iter().find_map(|command| self.forbidden(command))
     }
 }

@@ -1,4 +1,4 @@
-//! The lab's picture of the cluster: the [`tracker`], the cards and lanes of the [`map`] with their [`trail`], and the
+//! The lab's picture of the cluster: the [`tracker`], the cards and lanes of the [`map`] , and the
 //! [`table`] below them. A [`comparison`] shows two such pictures, and [`figure`] and `slide` export one.
 
 pub(crate) mod comparison;
@@ -9,4 +9,3 @@ pub(crate) mod marks;
 pub(crate) mod slide;
 pub(crate) mod table;
 pub(crate) mod tracker;
-pub(crate) mod trail;

@@ -67,11 +67,11 @@ impl Lab {
 
     /// Starts to search from the current step for a state in which a typed condition holds.
     pub fn start_search(&mut self, text: &str) -> Result<(), Diagnostic> {
-        if self.mode.mission().is_some() {
+        if self.run.mode.mission().is_some() {
             return Err(Diagnostic::from_key("mission.off"));
         }
 
-        let cluster = self.session.cluster();
+        let cluster = self.run.session().cluster();
         let question = search::parse(text, cluster)?;
         let search = Search::begin(cluster, &question, search::processors())?;
         let condition = String::from(question.goal.as_deref().unwrap_or(text).trim());
@@ -79,7 +79,7 @@ impl Lab {
         self.searches.condition = Some(SearchTask {
             expects_no_result: search::is_futile(cluster, &condition),
             text: condition,
-            moment: self.session.history().cursor(),
+            moment: self.run.session().history().cursor(),
             elapsed: Duration::ZERO,
             report: search.report(),
             search: Some(search.in_background()),
@@ -104,11 +104,6 @@ impl Lab {
         WorkStatus::Running
     }
 
-    /// Why the lesson forbids one of these commands, if it does.
-    pub(super) fn first_forbidden(&self, commands: &[ScriptCommand]) -> Option<UiText> {
-        commands.iter().find_map(|command| self.forbidden(command))
-    }
-
     /// Plays commands in a new branch from the step `start`, and returns to that step.
     pub fn play_in_new_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) {
         self.play_and_announce(start, commands, "notice.found");
@@ -121,7 +116,7 @@ impl Lab {
         commands: &[ScriptCommand],
         notice_key: &'static str,
     ) {
-        if let Some(refusal) = self.first_forbidden(commands) {
+        if let Some(refusal) = self.run.mode.first_forbidden(commands) {
             return self.refuse(refusal);
         }
         match self.record_branch(start, commands) {
@@ -136,15 +131,14 @@ impl Lab {
 
     /// Runs commands in a new branch from `start`, and goes back there. Returns the name of the branch.
     fn record_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) -> Result<String, CommandError> {
-        self.run_silently(ScriptCommand::Goto(start as u64))?;
-        let name = self.session.start_unique_branch(FOUND_BRANCH);
-        self.commands.journal.record(&ScriptCommand::Branch(name.clone()).to_string());
+        self.run.edit().run(ScriptCommand::Goto(start as u64))?;
+        let name = self.run.edit().begin_branch(FOUND_BRANCH);
 
         for command in commands {
-            self.run_silently(command.clone())?;
+            self.run.edit().run(command.clone())?;
         }
         self.make_story_of_violation();
-        self.run_silently(ScriptCommand::Goto(start as u64))?;
+        self.run.edit().run(ScriptCommand::Goto(start as u64))?;
         Ok(name)
     }
 }

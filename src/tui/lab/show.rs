@@ -18,7 +18,7 @@ pub(super) struct PendingView {
     /// The command as it was typed.
     line: String,
     language: Language,
-    /// The step that the view is about, as [`Lab::origin`] gives it.
+    /// The step that the view is about, as [`LabRun::origin`](super::run::LabRun::origin) gives it.
     origin: (MomentId, usize),
     search: Background<Option<Result<ViewPrinter, Diagnostic>>>,
 }
@@ -33,8 +33,8 @@ impl Lab {
     /// Prints the view that a typed line asks for, or starts its search.
     pub(super) fn show_view(&mut self, view: Option<&LocatedText>, line: &str, catalog: &MessageCatalog) {
         self.searches.view = None;
-        let Some(search) = view.and_then(|view| self.session.start_view(view, catalog)) else {
-            return self.print(self.session.show(view, catalog));
+        let Some(search) = view.and_then(|view| self.run.session().start_view(view, catalog)) else {
+            return self.print(self.run.session().show(view, catalog));
         };
 
         match run_or_spawn(search, 1) {
@@ -42,7 +42,7 @@ impl Lab {
             Err(search) => {
                 self.pause();
                 self.notice = Some(about_line("show.searching", line));
-                let (language, origin) = (catalog.language, self.origin());
+                let (language, origin) = (catalog.language, self.run.origin());
                 self.searches.view = Some(PendingView { line: line.into(), language, origin, search });
             }
         }
@@ -51,7 +51,7 @@ impl Lab {
     /// Prints the pending view if its search has ended. It is dropped if the lab has moved to another step.
     pub(super) fn poll_view(&mut self) -> WorkStatus {
         let Some(view) = self.searches.view.take() else { return WorkStatus::Idle };
-        if view.origin != self.origin() {
+        if view.origin != self.run.origin() {
             return WorkStatus::Finished;
         }
 

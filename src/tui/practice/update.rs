@@ -355,7 +355,7 @@ fn open_lab(state: &mut State) {
     let heading = UiText::plain("round.lab").with("node", mistake.node);
     let mut lab = Lab::unrecorded(session);
     lab.selection.node = mistake.node;
-    lab.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
+    lab.run.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
     lab.notice = Some(Notice::Info(UiText::plain("round.lab-keys")));
     state.screens.open(Screen::Lab(Box::new(lab)));
 }

@@ -104,8 +104,8 @@ fn open_lab_if_ready(state: &mut State) {
     let why_lost = screen.at_cursor().and_then(|moment| moment.record.why_lost(moment.lost_write()?, design));
 
     let mut lab = Lab::unrecorded(session);
-    lab.opening_question = why_lost.map(|question| (question, lab.session.history().len()));
-    lab.mode = Mode::Timed;
+    lab.run.opening_question = why_lost.map(|question| (question, lab.run.session().history().len()));
+    lab.run.mode = Mode::Timed;
     lab.notice = Some(Notice::Info("tradeoffs.lab-keys".into()));
     state.screens.open(Screen::Lab(Box::new(lab)));
 }

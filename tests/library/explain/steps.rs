@@ -32,9 +32,9 @@ fn show(mut session: Session, view: &str) -> String {
 fn headline(session: Session) -> Vec<UiText> {
     let mut app = app(session, Language::En);
     for command in [ScriptCommand::Back(1), ScriptCommand::Forward(1)] {
-        app.screens.lab_mut().unwrap().run(command);
+        app.screens.lab_mut().unwrap().run_command(command);
     }
-    lab(&app).explanation_texts()
+    lab(&app).run.explanation_texts()
 }
 
 /// The answers of `w` about the last step.

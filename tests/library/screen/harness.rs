@@ -201,7 +201,7 @@ pub fn home_lab(protocol: &str, keys: &str) -> App {
 pub fn five_node_lab(protocol: &str, keys: &str) -> App {
     let mut app = home_lab(protocol, "");
     if protocol == "paxos" {
-        let mut setup = lab(&app).session.setup().clone();
+        let mut setup = lab(&app).run.session().setup().clone();
         setup.set("option", "acceptors=all").unwrap();
         app = App(State { size: NARROW, ..new_state(Language::En, Settings::default()) });
         lab::update::open_session(&mut app, Session::new(setup).unwrap(), None);
@@ -217,13 +217,13 @@ pub fn narrow_screen(app: &mut App) -> String {
 
 pub fn holds(app: &App, expression: &str) -> bool {
     let (_, stop) =
-        Session::from_script(&format!("{}expect {expression}", lab(app).session.script())).unwrap();
+        Session::from_script(&format!("{}expect {expression}", lab(app).run.session().script())).unwrap();
     assert!(!matches!(stop, Some(synod::session::CommandError::Invalid(_))), "{stop:?}");
     stop.is_none()
 }
 
 pub fn is_cut(app: &App) -> bool {
-    lab(app).facts.cut_links.iter().any(|cut| !cut.is_empty())
+    lab(app).run.facts().cut_links.iter().any(|cut| !cut.is_empty())
 }
 
 pub fn node(number: u8) -> NodeId {
@@ -231,7 +231,7 @@ pub fn node(number: u8) -> NodeId {
 }
 
 pub fn last_event(app: &App) -> Event {
-    lab(app).session.history().last_step().unwrap().event.clone()
+    lab(app).run.session().history().last_step().unwrap().event.clone()
 }
 
 /// Lets this many quarters of a second pass.
@@ -262,7 +262,7 @@ pub fn wait_for(app: &mut App, text: &str) {
 /// Lets the search go on until it shows this verdict and has shrunk the run behind it.
 pub fn wait_for_failing_run(app: &mut App, verdict: &str) {
     wait_for(app, verdict);
-    while lab(app).cache.hint.as_ref().is_none_or(|hint| hint.key != "hint.watch-failure") {
+    while lab(app).hint.as_ref().is_none_or(|hint| hint.key != "hint.watch-failure") {
         assert!(app.wake_in().is_some(), "the search ended without a run");
         app.tick(Duration::ZERO);
     }
@@ -282,8 +282,8 @@ pub fn record_deliveries(app: &mut App, deliveries: &str) {
     let lab = app.screens.lab_mut().unwrap();
     let deliveries: Vec<&str> = deliveries.split(',').collect();
     for message in &deliveries {
-        lab.session.read(&format!("deliver {message}"), &mut |_| {}).unwrap();
+        lab.run.edit().without_journal().read(&format!("deliver {message}"), &mut |_| {}).unwrap();
     }
-    lab.session.read(&format!("back {}", deliveries.len()), &mut |_| {}).unwrap();
+    lab.run.edit().without_journal().read(&format!("back {}", deliveries.len()), &mut |_| {}).unwrap();
     lab.refresh();
 }

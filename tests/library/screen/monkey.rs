@@ -155,8 +155,10 @@ impl Coverage {
     /// Draws a frame, and adds it to the digest.
     fn draw(&mut self, state: &mut State) {
         let frame = render(state);
-        let run =
-            state.screens.lab().map(|lab| (lab.session.history().len(), lab.session.cluster().fingerprint()));
+        let run = state
+            .screens
+            .lab()
+            .map(|lab| (lab.run.session().history().len(), lab.run.session().cluster().fingerprint()));
 
         let mut hasher = DefaultHasher::new();
         (self.digest, rows(&frame), run).hash(&mut hasher);
@@ -165,7 +167,7 @@ impl Coverage {
 
     fn look(&mut self, state: &State) {
         if let Some(lab) = state.screens.lab() {
-            let history = lab.session.history();
+            let history = lab.run.session().history();
             self.moments = self.moments.max(history.len());
             self.branches = self.branches.max(history.branches().len());
         } else if let Some(story) = state.screens.lesson() {

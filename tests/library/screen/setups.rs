@@ -25,12 +25,12 @@ pub fn play(state: &mut State, name: &str) {
     let press: fn(&mut State, &str) = if is_small() { press_without_frames } else { press };
     press(state, first_keys);
     for _ in 0..MAX_PHASES {
-        if is_reached(&state.screens.lab().unwrap().facts) {
+        if is_reached(state.screens.lab().unwrap().run.facts()) {
             return;
         }
         press(state, "→");
     }
-    panic!("<{name}> did not reach its goal:\n{}", state.screens.lab().unwrap().session.script());
+    panic!("<{name}> did not reach its goal:\n{}", state.screens.lab().unwrap().run.session().script());
 }
 
 fn has_leader(facts: &Facts) -> bool {

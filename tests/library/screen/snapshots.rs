@@ -261,10 +261,10 @@ fn pasted_lines_run_as_separate_commands() {
         rows(&screen_buffer(&app, (80, 24))).join("\n").contains(":crash n2"),
         "they are seen before they are done"
     );
-    assert_eq!(harness::lab(&app).facts.step, 0);
+    assert_eq!(harness::lab(&app).run.facts().step, 0);
     press(&mut app, "enter");
     harness::until_quiet(&mut app);
-    let up = |app: &App| harness::lab(app).facts.nodes.iter().map(|node| node.up).collect::<Vec<_>>();
+    let up = |app: &App| harness::lab(app).run.facts().nodes.iter().map(|node| node.up).collect::<Vec<_>>();
     assert_eq!(up(&app), [true, false, true, true, true], "what follows a line that is refused is not done");
 }
 

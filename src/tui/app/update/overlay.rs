@@ -35,7 +35,7 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) -> bool {
 
     // The verdicts pane does its own search for any violation.
     let uses_verdicts = prompt.asks_for_any_violation() && lab.check_verdicts_apply().is_ok();
-    match prompt.handle_key(key, &lab.commands.history, &lab.session) {
+    match prompt.handle_key(key, &lab.commands.history, lab.run.session()) {
         Typed::Ignored => return false,
         Typed::Edited => {}
         Typed::Submitted(text) => submit(state, &text, uses_verdicts),
@@ -77,7 +77,7 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
 /// Inserts pasted text into the overlay, if it has a text field.
 pub fn paste(state: &mut State, text: &str) {
     match state.screens.lab_and_overlay() {
-        Some((lab, Overlay::Prompt(prompt))) => prompt.paste(text, &lab.session),
+        Some((lab, Overlay::Prompt(prompt))) => prompt.paste(text, lab.run.session()),
         Some((_, Overlay::Menu(menu))) => menu.paste(text),
         Some((_, Overlay::Form(form))) => form.paste(text),
         _ => {}
@@ -99,7 +99,7 @@ fn choose_in_prompt(state: &mut State, command: &UiCommand) {
     let code = match command {
         UiCommand::MoveSelection(by) => prompt.key_for_step(*by, lab.commands.history.len()),
         UiCommand::SelectIndex(index) => {
-            let submits = prompt.choose(*index, &lab.session);
+            let submits = prompt.choose(*index, lab.run.session());
             if !submits {
                 return;
             }

@@ -86,7 +86,7 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
     match *command {
         UiCommand::LabCommand(LabCommand::Link(LinkChoice::Link { .. })) => true,
         UiCommand::LabCommand(LabCommand::Select(pane, Some(target))) => match target {
-            Target::Message(id) => lab.in_flight(id).is_some_and(|flight| lab.is_reachable(flight)),
+            Target::Message(id) => lab.run.in_flight(id).is_some_and(|flight| lab.run.is_reachable(flight)),
             Target::Timer(..) => lab.selection.event == Some(target),
             Target::Moment(_) => pane == Pane::InFlight,
             Target::Related(_) | Target::Code(_) | Target::Prospect(_) => true,

@@ -8,7 +8,7 @@
 use crate::model::{Activity, Datum, Log, NodeFacts, NodeId, NodeSet, RecoveryStep, RequestStatus, UiText};
 use crate::protocol::classify;
 use crate::tui::lab::Lab;
-use crate::tui::lab::requests::serves;
+use crate::tui::lab::run::requests::serves;
 
 /// The number of requests that are searched for a waiting client.
 const RECENT_REQUESTS: usize = 8;
@@ -35,16 +35,19 @@ fn extends(log: &Log, prefix: &Log) -> bool {
 impl Lab {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
-        let config = &self.facts.config;
-        let running = config.proposers().without(self.facts.down().union(self.facts.paused()));
+        let config = &self.run.facts().config;
+        let running = config.proposers().without(self.run.facts().down().union(self.run.facts().paused()));
         let is_missing_proposer =
             |node| config.has_separate_roles() && running.is_empty() && config.proposers().contains(node);
 
         // Paxos retries one request in many rounds.
-        let blocked =
-            if self.facts.profile.liveness.is_single_decree { "blocked.round" } else { "blocked.request" };
+        let blocked = if self.run.facts().profile.liveness.is_single_decree {
+            "blocked.round"
+        } else {
+            "blocked.request"
+        };
 
-        Some(match self.facts.first_recovery_step_preferring(self.restart_target())? {
+        Some(match self.run.facts().first_recovery_step_preferring(self.restart_target())? {
             RecoveryStep::Restart(node) if is_missing_proposer(node) => {
                 self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
             }
@@ -63,9 +66,11 @@ impl Lab {
     pub(super) fn urgent_experiment(&self) -> Option<UiText> {
         if let Some(hint) = self.recovery_hint() {
             Some(hint)
-        } else if self.facts.has_cuts() {
+        } else if self.run.facts().has_cuts() {
             None
-        } else if !self.facts.slow_links.is_empty() && self.ready_event().is_none() {
+        } else if !self.run.facts().slow_links.is_empty()
+            && self.run.ready_event(self.selection.node).is_none()
+        {
             Some("hint.slow".into())
         } else if let Some(successor) = self.successor() {
             Some(node_hint("hint.successor", successor))
@@ -89,7 +94,7 @@ impl Lab {
 
     /// Like [`action_hint`](Self::action_hint), for a request. A request may reach a node that is not selected.
     pub(super) fn request_hint(&self, node: NodeId, key: &'static str, select_first: &'static str) -> UiText {
-        node_hint(if self.recipient().node == node { key } else { select_first }, node)
+        node_hint(if self.run.recipient(self.selection.node).node == node { key } else { select_first }, node)
     }
 
     /// Like [`action_hint`](Self::action_hint), for a restart. `r` may restart a node that is not selected.
@@ -99,20 +104,20 @@ impl Lab {
 
     /// What can be done while the cluster replaces its first leader.
     fn election_hint(&self) -> Option<UiText> {
-        let facts = &self.facts;
+        let facts = self.run.facts();
         let has_had_one_leader =
             facts.holds_elections() && facts.clients.availability.leaderships().take(2).count() == 1;
-        if !has_had_one_leader || facts.newest_leader().is_some() || self.server().is_some() {
+        if !has_had_one_leader || facts.newest_leader().is_some() || self.run.server().is_some() {
             return None;
         }
-        let has_messages = facts.messages.iter().any(|flight| self.arrives(flight));
+        let has_messages = facts.messages.iter().any(|flight| self.run.arrives(flight));
         Some(if has_messages { MESSAGE_KEYS_HINT } else { "hint.election" }.into())
     }
 
     /// Says that waiting will not remove a follower's extra entries, if it has any.
     pub(super) fn surplus_advice(&self) -> Option<UiText> {
         let SurplusEntry { leader, followers } = self.surplus_entry()?;
-        if self.recipient().node != leader {
+        if self.run.recipient(self.selection.node).node != leader {
             return None;
         }
         Some(UiText::plain("phase.idle-surplus").with("other", followers))
@@ -120,7 +125,11 @@ impl Lab {
 
     /// In an idle cluster, points out a last entry from an earlier term that the leader has not committed.
     pub(super) fn earlier_term_advice(&self) -> Option<UiText> {
-        let leader = self.facts.newest_leader().filter(|leader| leader.id == self.recipient().node)?;
+        let leader = self
+            .run
+            .facts()
+            .newest_leader()
+            .filter(|leader| leader.id == self.run.recipient(self.selection.node).node)?;
         let log = log_of_entries(leader)?;
 
         let index = log.last_index();
@@ -129,14 +138,14 @@ impl Lab {
             return None;
         }
 
-        let is_committed = classify::is_committed(&log, index, &self.facts);
+        let is_committed = classify::is_committed(&log, index, self.run.facts());
         let key = if is_committed { "phase.idle-unknown-commit" } else { "phase.idle-earlier-term" };
         Some(UiText::plain(key).with("node", leader.id).with("index", index))
     }
 
     /// A node that could propose the single value, because the last proposer is down and no node knows a decision.
     pub(crate) fn successor(&self) -> Option<NodeId> {
-        let facts = &self.facts;
+        let facts = self.run.facts();
         let (_, request) = facts.clients.newest_first().next()?;
 
         let decides_one_value = facts.profile.liveness.is_single_decree;
@@ -149,16 +158,16 @@ impl Lab {
             .nodes
             .iter()
             .all(|node| matches!(node.status.activity, Activity::Down | Activity::Following));
-        if !are_all_passive || self.server().is_none() {
+        if !are_all_passive || self.run.server().is_none() {
             return None;
         }
-        Some(self.recipient().node)
+        Some(self.run.recipient(self.selection.node).node)
     }
 
     /// A node that could compete with the first proposal, which has just been sent. Later it could not, as it would
     /// know the decision. The selected node is preferred.
     fn rival(&self) -> Option<NodeId> {
-        let facts = &self.facts;
+        let facts = self.run.facts();
         let decides_one_value = facts.profile.liveness.is_single_decree;
         if !decides_one_value || facts.config.has_separate_roles() || facts.clients.len() != 1 {
             return None;
@@ -175,7 +184,7 @@ impl Lab {
 
     /// In a partition, the experiments are a write to a leader in the minority, and then one to the other side.
     pub(super) fn partition_experiment(&self, stranded: NodeId) -> UiText {
-        let facts = &self.facts;
+        let facts = self.run.facts();
 
         if !self.has_waiting_client(stranded) {
             return self.request_hint(stranded, "hint.minority", "hint.select-minority");
@@ -204,31 +213,31 @@ impl Lab {
 
     /// Whether one of the latest requests went to this node and has no answer.
     fn has_waiting_client(&self, node: NodeId) -> bool {
-        let mut recent = self.facts.clients.newest_first().take(RECENT_REQUESTS);
+        let mut recent = self.run.facts().clients.newest_first().take(RECENT_REQUESTS);
         recent.any(|(_, request)| request.node == node && matches!(request.status, RequestStatus::Pending))
     }
 
     /// A leader on the minority side of a partition.
     pub(super) fn stranded_leader(&self) -> Option<NodeId> {
-        if !self.facts.holds_elections() {
+        if !self.run.facts().holds_elections() {
             return None;
         }
-        self.facts
+        self.run
+            .facts()
             .leaders()
-            .find(|leader| serves(leader) && self.facts.is_in_minority(leader))
+            .find(|leader| serves(leader) && self.run.facts().is_in_minority(leader))
             .map(|leader| leader.id)
     }
 
     /// Finds the followers in the leader's term whose logs continue after the end of the leader's.
     fn surplus_entry(&self) -> Option<SurplusEntry> {
-        let leader = self.facts.newest_leader().filter(|leader| serves(leader))?;
+        let leader = self.run.facts().newest_leader().filter(|leader| serves(leader))?;
         let leader_log = log_of_entries(leader)?;
 
-        let reached = self
-            .facts
-            .nodes
-            .iter()
-            .filter(|node| self.facts.can_deliver(leader.id, node.id) && node.epoch == leader.epoch);
+        let reached =
+            self.run.facts().nodes.iter().filter(|node| {
+                self.run.facts().can_deliver(leader.id, node.id) && node.epoch == leader.epoch
+            });
         let longer = reached.filter(|node| node.log().is_some_and(|log| extends(&log, &leader_log)));
         let followers: NodeSet = longer.map(|node| node.id).collect();
         (!followers.is_empty()).then_some(SurplusEntry { leader: leader.id, followers })

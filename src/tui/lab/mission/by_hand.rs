@@ -47,8 +47,8 @@ impl Arrivals {
 impl Lab {
     /// Selects what a move acts on, and returns the offer that names its keys.
     pub(super) fn prepare_move(&mut self, event: &Event, runner: &Runner) -> UiText {
-        let moment = self.session.history().cursor();
-        if let Some(mission) = self.mode.mission_mut() {
+        let moment = self.run.session().history().cursor();
+        if let Some(mission) = self.run.mode.mission_mut() {
             mission.offered_move = Some((moment, event.clone()));
         }
         let subject = self.subject_of(event);
@@ -68,7 +68,7 @@ impl Lab {
             Event::Request(..) if self.is_selected_up() => UiText::plain("mission.offer-request"),
             _ => self.menu_or_command(event, runner),
         };
-        offer.with("move", runner.move_phrase(event, self.session.cluster()))
+        offer.with("move", runner.move_phrase(event, self.run.session().cluster()))
     }
 
     /// The message or the node that must be selected for the key of a move.
@@ -78,7 +78,7 @@ impl Lab {
             Event::Crash(node) | Event::Restart(node) | Event::Request(node, _) => Some(Target::Node(*node)),
             // `t` fires the first timer of a node.
             Event::Timeout(node, timer, None) => {
-                let (first, _) = self.facts.node(*node)?.timers.first()?;
+                let (first, _) = self.run.facts().node(*node)?.timers.first()?;
                 (first == timer).then_some(Target::Node(*node))
             }
             Event::Partition(groups) => {
@@ -98,7 +98,7 @@ impl Lab {
                 UiText::plain("mission.offer-network").with("item", label)
             }
             None => {
-                let command = command_of(event, self.session.cluster());
+                let command = command_of(event, self.run.session().cluster());
                 UiText::plain("mission.offer-command").with("command", command.to_string())
             }
         }
@@ -106,10 +106,10 @@ impl Lab {
 
     /// The index of the item of the network menu that makes the offered move.
     pub(crate) fn offered_item(&self, items: &[MenuItem]) -> Option<usize> {
-        let offered = self.offered_move()?;
+        let offered = self.run.offered_move()?;
         items.iter().position(|item| match &item.command {
             UiCommand::LabCommand(LabCommand::Run(command)) if *offered == Event::Heal(None) => {
-                *command == self.heal_command()
+                *command == self.run.heal_command()
             }
             UiCommand::LabCommand(LabCommand::Run(ScriptCommand::Event(event))) => {
                 is_same_move(event, offered)

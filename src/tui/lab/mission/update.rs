@@ -32,18 +32,18 @@ pub fn follow(state: &mut State) {
     let runner = &mut screen.runner;
     let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return };
 
-    if before.is_before_start(&lab.session) {
-        lab.run(ScriptCommand::Goto(before.start as u64));
+    if before.is_before_start(lab.run.session()) {
+        lab.run_command(ScriptCommand::Goto(before.start as u64));
         lab.refuse(UiText::plain("mission.at-start"));
     }
     let (reached_before, in_order_before) = (before.reached_count(), before.reached);
     let kept_before = before.kept_goals();
-    runner.check_lent_run(&lab.session);
+    runner.check_lent_run(lab.run.session());
 
     let in_order = runner.mission_progress().map_or(0, |progress| progress.reached);
     let status = status(runner, lab, columns);
     let has_advanced = runner.goals_reached() > reached_before;
-    let was_open = lab.mode.mission().is_some_and(|earlier| earlier.stage == Stage::Open);
+    let was_open = lab.run.mode.mission().is_some_and(|earlier| earlier.stage == Stage::Open);
 
     // The lab's advice on how to end a stall may lead away from the goal.
     lab.notice.take_if(|notice| matches!(notice, Notice::Stall(_)));
@@ -65,12 +65,12 @@ pub fn follow(state: &mut State) {
     }
 
     // A played move may also have returned with a reopened run, a replay or another branch.
-    let was_told = lab.mode.mission().is_some_and(|earlier| earlier.counts_played_move);
+    let was_told = lab.run.mode.mission().is_some_and(|earlier| earlier.counts_played_move);
     let has_new_ending =
         runner.mission_progress().is_some_and(|progress| progress.kept_goals() > kept_before);
     if status.stage != Stage::Solved
         && (!was_told || has_new_ending)
-        && let Some(text) = runner.credit_notice(&lab.session)
+        && let Some(text) = runner.credit_notice(lab.run.session())
     {
         match &mut lab.notice {
             Some(Notice::GoalReached(news)) if !has_new_ending => {
@@ -83,7 +83,7 @@ pub fn follow(state: &mut State) {
         }
     }
 
-    lab.mode = Mode::Mission(Task::of(runner), status);
+    lab.run.mode = Mode::Mission(Task::of(runner), status);
     if has_advanced {
         save_progress(state);
     }
@@ -92,7 +92,7 @@ pub fn follow(state: &mut State) {
 fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     let current = runner.goal_index();
     let goals = runner.task().expect.len();
-    let why = runner.why_missed(&lab.facts);
+    let why = runner.why_missed(lab.run.facts());
     let (stage, key) = if current == goals {
         (Stage::Solved, if runner.has_played_ending() { "mission.solved-played" } else { "mission.solved" })
     } else if why.is_some() && runner.mission_progress().is_some_and(MissionProgress::is_past_ending) {
@@ -103,9 +103,9 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
         (Stage::Open, "mission.goal")
     };
 
-    let cursor = lab.session.history().cursor();
+    let cursor = lab.run.session().history().cursor();
     let is_diverted = runner.mission_progress().is_some_and(|progress| progress.reached != current);
-    let diverted_earlier = lab.mode.mission().and_then(|earlier| earlier.diverted_at);
+    let diverted_earlier = lab.run.mode.mission().and_then(|earlier| earlier.diverted_at);
     let diverted_at = is_diverted.then(|| diverted_earlier.unwrap_or(cursor));
 
     let catalog = runner.language.catalog();
@@ -121,10 +121,10 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
         line,
         stage,
         is_at_start,
-        counts_played_move: runner.counts_played_move(&lab.session),
-        starts_afresh: runner.starts_afresh(&lab.session),
+        counts_played_move: runner.counts_played_move(lab.run.session()),
+        starts_afresh: runner.starts_afresh(lab.run.session()),
         diverted_at,
-        offered_move: lab.mode.mission().and_then(|earlier| earlier.offered_move.clone()),
+        offered_move: lab.run.mode.mission().and_then(|earlier| earlier.offered_move.clone()),
     }
 }
 
@@ -172,13 +172,13 @@ pub(super) fn with_backticks(blocks: &[Block]) -> String {
 
 /// Plays a phase. If there is none, the goal takes the place of the lab's advice on what to try.
 pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
-    let before = lab.cache.moment;
+    let before = lab.run.cache().moment;
     lab.play_phase();
     lab.notice.take_if(|notice| matches!(notice, Notice::Info(_) | Notice::Hint(_)));
 
-    if lab.cache.moment == before
+    if lab.run.cache().moment == before
         && !lab.has_refused()
-        && let Some(mission) = lab.mode.mission().filter(|mission| mission.stage == Stage::Open)
+        && let Some(mission) = lab.run.mode.mission().filter(|mission| mission.stage == Stage::Open)
     {
         let text = catalog.fill("mission.idle", &[("text", mission.line.clone().into())]);
         lab.notice = Some(Notice::GoalHint(text));
@@ -190,22 +190,24 @@ pub(crate) fn undo(state: &mut State) {
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
     let runner = &mut screen.runner;
     let played_moves = runner.mission_progress().map_or(&[][..], |progress| &progress.played_moves);
-    let was_played = lab.last_intervention().is_some_and(|moment| played_moves.contains(&moment));
-    if was_played || runner.why_missed(&lab.facts).is_none() {
+    let was_played = lab.run.last_intervention().is_some_and(|moment| played_moves.contains(&moment));
+    if was_played || runner.why_missed(lab.run.facts()).is_none() {
         return lab.undo();
     }
 
-    while runner.why_missed(&lab.facts).is_some() && lab.has_key_to_undo() {
+    while runner.why_missed(lab.run.facts()).is_some() && lab.run.has_key_to_undo() {
         lab.undo();
         // The key may have changed the branch, and with it the past of the goal.
         if runner.is_chained() {
-            runner.check_lent_run(&lab.session);
+            runner.check_lent_run(lab.run.session());
         }
     }
 
     // The mistake was made before the lab was opened.
-    if let Some(progress) = runner.mission_progress().filter(|progress| progress.miss(&lab.facts).is_some()) {
-        lab.branch_off_at(progress.last_chance(&lab.session));
+    if let Some(progress) =
+        runner.mission_progress().filter(|progress| progress.miss(lab.run.facts()).is_some())
+    {
+        lab.branch_off_at(progress.last_chance(lab.run.session()));
     }
 
     // The goal is open again, and a notice would describe only one of the keys.

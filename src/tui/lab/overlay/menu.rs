@@ -103,7 +103,7 @@ fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
         MenuKind::Compare => items.iter().position(|item| item.checked),
         MenuKind::BreakRule => bugs::next_featured(lab),
         MenuKind::Network => lab.offered_item(items),
-        MenuKind::Size => Some(lab.facts.nodes.len() - 1),
+        MenuKind::Size => Some(lab.run.facts().nodes.len() - 1),
         MenuKind::Protocol => {
             PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(lab))
         }
@@ -162,7 +162,7 @@ impl Menu {
             assign_digits(&mut items);
         }
 
-        let offers_lessons = kind == MenuKind::Palette && lab.mode.task().is_none();
+        let offers_lessons = kind == MenuKind::Palette && lab.run.mode.task().is_none();
         let mut menu = Menu {
             kind,
             selected: preselected(kind, &items, lab).unwrap_or(0),
@@ -170,7 +170,7 @@ impl Menu {
             main_items,
             input: if has_filter { Some(TextInput::default()) } else { None },
             matching_items: Vec::new(),
-            index: ItemIndex::with_names(lab.session.names()),
+            index: ItemIndex::with_names(lab.run.session().names()),
             tabs: lab.bug_tabs.clone(),
             parent: None,
             lesson_language: if offers_lessons { Some(language) } else { None },

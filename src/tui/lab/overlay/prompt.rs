@@ -12,7 +12,7 @@ use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, 
 use crate::session::{Session, describe};
 use crate::tui::action::UiCommand;
 use crate::tui::lab::Lab;
-use crate::tui::lab::requests::Recipient;
+use crate::tui::lab::run::requests::Recipient;
 use crate::tui::list::{jump_of, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
@@ -118,10 +118,10 @@ impl Prompt {
     /// Creates the prompt for a client's request.
     pub fn request(lab: &Lab) -> Prompt {
         let route = RequestRoute {
-            offered: lab.recipient(),
+            offered: lab.run.recipient(lab.selection.node),
             is_selected_up: lab.is_selected_up(),
             // The goals of a mission depend on which node is asked.
-            prefers_selected: lab.mode.mission().is_some()
+            prefers_selected: lab.run.mode.mission().is_some()
                 && lab.has_just_selected_node()
                 && lab.is_selected_up(),
             rejection: lab.rejection_key(),
@@ -129,10 +129,10 @@ impl Prompt {
         // Earlier commands cannot be recalled here.
         let history_len = 0;
         let prompt = Prompt::new(
-            request_prefix(route.node(), &lab.session),
-            &lab.next_value(),
+            request_prefix(route.node(), lab.run.session()),
+            &lab.run.next_value(),
             history_len,
-            &lab.session,
+            lab.run.session(),
         );
         Prompt { request: Some(route), ..prompt }
     }

@@ -44,10 +44,10 @@ pub struct Listing<'a> {
 impl Lab {
     /// The pseudocode of the protocol, with the lines that the explained step has executed.
     pub fn listing(&self) -> Listing<'_> {
-        let profile = self.facts.profile;
-        let config = &self.facts.config;
+        let profile = self.run.facts().profile;
+        let config = &self.run.facts().config;
         let code = Pseudocode::of(profile);
-        let trace = self.explained_step().map(|step| code.trace(step, profile, config));
+        let trace = self.run.explained_step().map(|step| code.trace(step, profile, config));
         Listing { lab: self, code, trace: trace.unwrap_or_default() }
     }
 }
@@ -74,8 +74,8 @@ impl Listing<'_> {
 
     /// Whether there is a handler or a line that this cluster does not usually run.
     fn has_extensions(&self) -> bool {
-        let profile = self.lab.facts.profile;
-        let config = &self.lab.facts.config;
+        let profile = self.lab.run.facts().profile;
+        let config = &self.lab.run.facts().config;
         self.code.handlers.iter().any(|handler| !handler.is_usual(profile, config))
             || self.code.lines().any(|(_, line)| !line.is_usual(profile, config))
     }
@@ -117,7 +117,7 @@ impl Listing<'_> {
     /// The injected bugs that change a line.
     pub fn injected(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
         let line = self.line(id);
-        self.lab.facts.injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
+        self.lab.run.facts().injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
     }
 
     /// Whether an injected bug changes a line of a handler.
@@ -127,7 +127,7 @@ impl Listing<'_> {
 
     /// Whether a handler is listed. An unusual one is left out unless something draws attention to it.
     fn shows_handler(&self, index: usize) -> bool {
-        let facts = &self.lab.facts;
+        let facts = self.lab.run.facts();
         let pane = &self.lab.algorithm;
         pane.shows_all
             || self.code.handlers[index].is_usual(facts.profile, &facts.config)
@@ -138,7 +138,7 @@ impl Listing<'_> {
 
     /// Whether a line is listed when its handler is open.
     fn shows_line(&self, id: LineId) -> bool {
-        let facts = &self.lab.facts;
+        let facts = self.lab.run.facts();
         let pane = &self.lab.algorithm;
         pane.shows_all
             || self.line(id).is_usual(facts.profile, &facts.config)
@@ -190,6 +190,10 @@ impl Listing<'_> {
     /// The bugs that can change the selected line.
     pub fn bugs_of_selected_line(&self) -> Vec<&'static InjectedBug> {
         let Some(CodeRow::Line(id)) = self.selected() else { return Vec::new() };
-        self.line(id).changes.iter().filter_map(|change| self.lab.facts.profile.bug(&change.bug)).collect()
+        self.line(id)
+            .changes
+            .iter()
+            .filter_map(|change| self.lab.run.facts().profile.bug(&change.bug))
+            .collect()
     }
 }

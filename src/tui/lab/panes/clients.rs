@@ -27,7 +27,7 @@ pub(crate) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style
 
 /// The table of all requests, for the *Clients* view.
 pub fn table(cx: Context<'_>, rows: &mut TextRows) {
-    for line in cx.lab.session.client_table(&cx.lab.facts, rows.columns, cx.catalog) {
+    for line in cx.lab.run.session().client_table(cx.lab.run.facts(), rows.columns, cx.catalog) {
         let style = if line.tone == Tone::Neutral { cx.theme.text } else { cx.theme.tone(line.tone) };
         rows.push(Line::styled(line.text, style));
     }

@@ -1,156 +1,28 @@
-//! Pending events: messages in flight and running timers, ordered by due time. The selected one is previewed,
-//! and `space` triggers it.
-//!
-//! A [`Target`] names a message or a timer. A message is *held* if the user has delayed it, and *blocked* if its link
-//! is cut or its receiver is down. If the user has gone back, the steps after the current one are *recorded*, and come
-//! first.
+//! The selection among the [pending events](crate::tui::lab::run::pending). The selected one is previewed, and `space`
+//! triggers it.
 
 use super::{Pane, Target};
-use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts, NodeId, UiText};
-use crate::sim::history::timeline::Timeline;
-use crate::sim::{Simulation, Step};
+use crate::model::{AnyInFlight, UiText};
 use crate::tui::lab::Lab;
-use crate::tui::list::{by_row, step_wrapping};
-use std::collections::{BTreeMap, BTreeSet};
+use crate::tui::list::step_wrapping;
+use std::collections::BTreeSet;
 
 pub(crate) mod view;
 
-/// The number of events that are searched for an important change.
-pub const MAX_EVENTS: u64 = 300;
-
-/// The sort key of a pending event. Earlier fields matter more.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Order {
-    is_held: bool,
-    /// Whether the event is a message that will not arrive when it is due.
-    is_stuck: bool,
-    due: u64,
-}
-
-impl Order {
-    fn of_message(flight: &AnyInFlight, facts: &Facts) -> Order {
-        Order { is_held: flight.held, is_stuck: !facts.can_arrive(flight), due: flight.due }
-    }
-}
-
 impl Lab {
-    /// Messages and timers, the next ones first. Messages that are held or cannot arrive come last.
-    pub fn pending_events(&self) -> Vec<Target> {
-        let mut pending = Vec::new();
-        for flight in &self.facts.messages {
-            let order = Order::of_message(flight, &self.facts);
-            pending.push((order, Target::Message(flight.message.id())));
-        }
-        for node in self.facts.nodes.iter().filter(|node| node.up) {
-            for (index, (_, due)) in node.timers.iter().enumerate() {
-                let order = Order { is_held: false, is_stuck: false, due: *due };
-                pending.push((order, Target::Timer(node.id, index)));
-            }
-        }
-
-        // The sort is stable, so a message comes before a timer that is due at the same time.
-        pending.sort_by_key(|(order, _)| *order);
-        pending.into_iter().map(|(_, target)| target).collect()
-    }
-
-    /// The pending events in the order in which they are drawn.
-    pub(crate) fn events_by_row(&self) -> Vec<Target> {
-        let shown: BTreeMap<_, _> =
-            self.cache.diagram.messages.iter().map(|message| (message.id, message)).collect();
-        let message_of = |target: &Target| match target {
-            Target::Message(MessageId(number)) => shown.get(number).copied(),
-            _ => None,
-        };
-
-        let down = self.facts.down();
-        by_row(self.pending_events(), message_of, |message| {
-            !self.is_exercise() && message.is_minor(&self.cache.trail.background, down)
-        })
-    }
-
     /// The selected event, or by default the next one; `None` if nothing is pending.
     pub fn current_event(&self) -> Option<Target> {
         self.selection
             .event
-            .or_else(|| self.upcoming_event())
-            .or_else(|| self.first_arriving())
-            .or_else(|| self.pending_events().first().copied())
-    }
-
-    /// The message or the timer of the next step. After going back, that is the recorded one.
-    fn upcoming_event(&self) -> Option<Target> {
-        match self.recorded_events().next() {
-            Some(event) => self.target_of(event),
-            None => self.overtaking_message().or_else(|| self.next_scheduled()),
-        }
-    }
-
-    /// The message or the timer that the scheduler would choose next.
-    fn next_scheduled(&self) -> Option<Target> {
-        let (event, _) = self.session.cluster().next_event()?;
-        self.target_of(&event)
-    }
-
-    /// The message or the timer that an event is about.
-    fn target_of(&self, event: &Event) -> Option<Target> {
-        let Event::Timeout(node, timer, _) = event else { return event.message().map(Target::Message) };
-        let index = self.facts.node(*node)?.timers.iter().position(|(running, _)| running == timer)?;
-        Some(Target::Timer(*node, index))
-    }
-
-    /// The events of this branch after the current step, as far as they would be replayed.
-    pub(crate) fn recorded_events(&self) -> impl Iterator<Item = &Event> {
-        let timeline = Timeline::of(self.session.history());
-        let next_step = timeline.current_step_number() + 1;
-        (next_step..next_step + self.steps_to_replay())
-            .map_while(move |number| Some(&timeline.moment(number)?.event))
-    }
-
-    /// Of the messages that can arrive, the one that is due first.
-    fn first_arriving(&self) -> Option<Target> {
-        let arriving = self.facts.messages.iter().filter(|flight| self.arrives(flight));
-        arriving.min_by_key(|flight| flight.due).map(|flight| Target::Message(flight.message.id()))
-    }
-
-    /// The message that `space` delivers in place of the event that is due next: a heartbeat timer, or a message that
-    /// cannot arrive. A message must not escape a slow or lossy link that way.
-    pub(crate) fn overtaking_message(&self) -> Option<Target> {
-        let (next, _) = self.session.cluster().next_event()?;
-        if matches!(next, Event::Timeout(_, timer, _) if timer.is_heartbeat) {
-            let mut messages = self.pending_events().into_iter();
-            return messages.find(|target| self.can_arrive(*target) && !self.is_hindered(*target));
-        }
-
-        if !self.is_blocked(self.target_of(&next)?) {
-            return None;
-        }
-        self.first_arriving().filter(|target| !self.is_hindered(*target))
-    }
-
-    /// Whether this is a message that is neither held nor blocked.
-    fn can_arrive(&self, target: Target) -> bool {
-        let Target::Message(id) = target else { return false };
-        self.in_flight(id).is_some_and(|flight| self.arrives(flight))
-    }
-
-    /// Whether this is a message that the network will delay or lose, unless the user picks it.
-    pub(crate) fn is_hindered(&self, target: Target) -> bool {
-        let Target::Message(id) = target else { return false };
-        let is_slow =
-            self.in_flight(id).is_some_and(|flight| self.is_slow(flight.message.from(), flight.message.to()));
-        is_slow || self.session.cluster().will_lose(id)
-    }
-
-    /// Whether this is a message whose link or receiver is down.
-    pub(crate) fn is_blocked(&self, target: Target) -> bool {
-        let Target::Message(id) = target else { return false };
-        self.in_flight(id).is_some_and(|flight| !self.is_reachable(flight))
+            .or_else(|| self.run.upcoming_event())
+            .or_else(|| self.run.first_arriving())
+            .or_else(|| self.run.pending_events().first().copied())
     }
 
     /// The messages around the selected one, the later ones first; empty if the user has selected none.
     pub fn adjacent_messages(&self) -> Vec<Target> {
         let Some(selected) = self.selection.event else { return Vec::new() };
-        let mut messages = self.events_by_row();
+        let mut messages = self.run.events_by_row();
         messages.retain(|target| matches!(target, Target::Message(_)));
         let Some(index) = messages.iter().position(|target| *target == selected) else { return Vec::new() };
 
@@ -159,54 +31,19 @@ impl Lab {
         later.chain(earlier).copied().collect()
     }
 
-    /// The messages that a node sent to others before it went down, as long as one of them can still arrive.
-    pub(crate) fn left_in_flight(&self, node: NodeId) -> Vec<MessageId> {
-        if !self.facts.down().contains(node) {
-            return Vec::new();
-        }
-
-        let messages = self.facts.messages.iter().map(|flight| &*flight.message);
-        let sent = messages.filter(|message| message.from() == node && message.to() != node);
-        let can_arrive = sent.clone().any(|message| self.facts.can_deliver(node, message.to()));
-        if can_arrive { sent.map(|message| message.id()).collect() } else { Vec::new() }
-    }
-
-    pub fn in_flight(&self, id: MessageId) -> Option<&AnyInFlight> {
-        // The messages are in the order of their numbers.
-        let position = self.facts.messages.partition_point(|flight| flight.message.id() < id);
-        self.facts.messages.get(position).filter(|flight| flight.message.id() == id)
-    }
-
     /// The selected message. If a timer is selected, the first message that can arrive.
     pub fn selected_message(&self) -> Option<&AnyInFlight> {
         if let Some(Target::Message(id)) = self.current_event()
-            && let Some(flight) = self.in_flight(id)
+            && let Some(flight) = self.run.in_flight(id)
         {
             return Some(flight);
         }
 
         // The messages that can arrive come first in this list.
-        self.pending_events().into_iter().find_map(|target| match target {
-            Target::Message(id) => self.in_flight(id),
+        self.run.pending_events().into_iter().find_map(|target| match target {
+            Target::Message(id) => self.run.in_flight(id),
             _ => None,
         })
-    }
-
-    /// The event for a message or timer. A message that cannot arrive is lost.
-    pub fn event(&self, target: Target) -> Option<Event> {
-        match target {
-            Target::Message(id) => {
-                let arrives = self.is_reachable(self.in_flight(id)?);
-                Some(if arrives { Event::Deliver(id) } else { Event::Drop(id) })
-            }
-            Target::Timer(node, index) => {
-                let (timer, _) = self.facts.node(node)?.timers.get(index)?;
-                // An injected bug may let the node name a leader when its timer fires.
-                let named_leader = self.session.cluster().timeout_choices(timer).iter().next();
-                Some(Event::Timeout(node, timer, named_leader))
-            }
-            _ => None,
-        }
     }
 
     pub(crate) fn move_among_events(&mut self, by: isize) {
@@ -218,7 +55,7 @@ impl Lab {
 
         // A duplicated message is listed twice, and the selection could never pass its second copy.
         let mut listed = BTreeSet::new();
-        let mut pending = self.events_by_row();
+        let mut pending = self.run.events_by_row();
         pending.retain(|target| if let Target::Message(id) = target { listed.insert(*id) } else { true });
 
         let current = self.current_event();
@@ -230,58 +67,4 @@ impl Lab {
         self.selection.event = next;
         self.selection.previews_node = false;
     }
-}
-
-/// The messages in flight, in the order in which the lab lists them.
-pub(crate) fn message_order(facts: &Facts) -> Vec<MessageId> {
-    let mut flights: Vec<&AnyInFlight> = facts.messages.iter().collect();
-    flights.sort_by_key(|flight| Order::of_message(flight, facts));
-    flights.iter().map(|flight| flight.message.id()).collect()
-}
-
-/// Whether the schedule leads to a significant change within [`MAX_EVENTS`] events.
-pub fn has_change_ahead(present: &dyn Simulation) -> bool {
-    let term = highest_term(&present.facts());
-    let mut simulation = present.fork();
-
-    for _ in 0..MAX_EVENTS {
-        let Some((event, time)) = simulation.next_event() else { break };
-        let Ok(step) = simulation.apply(&event, time) else { break };
-        if is_change(&step, term) {
-            return true;
-        }
-    }
-    false
-}
-
-/// The highest term, ballot or view that any node has.
-pub fn highest_term(facts: &Facts) -> u64 {
-    facts.nodes.iter().map(|node| node.epoch).max().unwrap_or(0)
-}
-
-/// Whether an event is important, and not just a heartbeat or a vote: it changes a role, a log or the committed
-/// entries, or starts a new term. In protocols without a log, any change on disk counts.
-pub fn is_change(step: &Step, highest_term: u64) -> bool {
-    if !step.violations.is_empty() {
-        return true;
-    }
-    let Some((before, after)) = &step.before_and_after else { return false };
-
-    before.up != after.up
-        || before.status.activity != after.status.activity
-        || before.commit_progress() != after.commit_progress()
-        || after.epoch > highest_term
-        || has_storage_changed(before, after)
-}
-
-/// Whether the log has changed or, in a protocol without a log, any field on disk.
-fn has_storage_changed(before: &NodeFacts, after: &NodeFacts) -> bool {
-    let profile = after.profile;
-    let old_state = &*before.state;
-    let new_state = &*after.state;
-
-    if let Some(log) = profile.log_field {
-        return (log.differs)(old_state, new_state);
-    }
-    profile.fields.iter().any(|field| field.is_on_disk() && (field.differs)(old_state, new_state))
 }

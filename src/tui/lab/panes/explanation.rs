@@ -152,9 +152,9 @@ impl Explanation {
 impl Lab {
     /// Returns the pane to the step that the words are about, still without links.
     pub(crate) fn reset_explanation(&mut self) {
-        let step = self.explained_step().cloned().map(Arc::new);
+        let step = self.run.explained_step().cloned().map(Arc::new);
         let moment =
-            step.as_ref().and_then(|step| Timeline::of(self.session.history()).moment_id(step.number));
+            step.as_ref().and_then(|step| Timeline::of(self.run.session().history()).moment_id(step.number));
         let explained = Explained { moment, step, ..Explained::default() };
         self.explanation = Explanation { explained, ..Explanation::default() };
     }

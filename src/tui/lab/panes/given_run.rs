@@ -3,8 +3,8 @@
 use super::Pane;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
-use crate::tui::lab::captions::Captions;
 use crate::tui::lab::context::Context;
+use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::widgets::paint::TextRows;
 
@@ -26,20 +26,20 @@ impl Lab {
     /// The text that the user would copy: the printed one that the last key has closed, or else the script in the pane.
     pub(crate) fn printed_text(&self, last: Option<Notice>, catalog: &MessageCatalog) -> Option<Notice> {
         if self.shows_run_to_given() && !matches!(last, Some(Notice::Text(_))) {
-            return Some(Notice::Text(self.session.show_given(catalog)));
+            return Some(Notice::Text(self.run.session().show_given(catalog)));
         }
         last
     }
 
     /// Opens the run at its start. If none is known, says why.
     pub(crate) fn open_run_to_given(&mut self, catalog: &MessageCatalog) {
-        let script = self.session.show_given(catalog);
+        let script = self.run.session().show_given(catalog);
         let Ok((run, None, captions)) = Captions::of_script(&script) else {
             self.notice = Some(Notice::Text(script));
             return;
         };
 
-        let earlier_run = self.session.run_name();
+        let earlier_run = self.run.session().run_name();
         if let Err(stop) = self.show_opened(run, captions) {
             return self.refuse(stop);
         }
@@ -55,8 +55,8 @@ impl Lab {
 
 /// The comments of the script, which tell its story, and then the whole script.
 pub(crate) fn add_script(cx: Context<'_>, rows: &mut TextRows) {
-    let script = cx.lab.session.show_given(cx.catalog);
-    if cx.lab.session.script_to_given().is_some() {
+    let script = cx.lab.run.session().show_given(cx.catalog);
+    if cx.lab.run.session().script_to_given().is_some() {
         for comment in script.lines().filter_map(|line| line.strip_prefix("# ")) {
             rows.paragraph(comment, cx.theme.text);
         }

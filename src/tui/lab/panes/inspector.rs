@@ -59,7 +59,7 @@ impl Lab {
     /// The inside of a message in flight or of a node.
     pub(crate) fn inspection_of(&self, target: Target) -> Arc<Inspection> {
         match &self.inspector.cached {
-            Some(known) if known.target == target && Arc::ptr_eq(&known.facts, &self.facts) => {
+            Some(known) if known.target == target && Arc::ptr_eq(&known.facts, self.run.facts()) => {
                 known.inspection.clone()
             }
             _ => Arc::new(self.inspect(target)),
@@ -70,7 +70,7 @@ impl Lab {
     pub(crate) fn cache_inspection(&mut self) {
         let target = self.inspected();
         let inspection = self.inspection_of(target);
-        self.inspector.cached = Some(Cached { facts: self.facts.clone(), target, inspection });
+        self.inspector.cached = Some(Cached { facts: self.run.facts().clone(), target, inspection });
     }
 
     /// A timer that the user has selected stands for its node.
@@ -87,9 +87,9 @@ impl Lab {
 
     fn inspect(&self, target: Target) -> Inspection {
         if let Target::Message(id) = target
-            && let Some(flight) = self.in_flight(id)
+            && let Some(flight) = self.run.in_flight(id)
         {
-            let mut report = MessageReport::of(flight, self.session.history());
+            let mut report = MessageReport::of(flight, self.run.session().history());
             if self.inspector.hides_answers {
                 report.keep_only_fields();
             }
@@ -97,7 +97,7 @@ impl Lab {
         }
 
         let node = if let Target::Node(node) = target { node } else { self.selection.node };
-        Inspection::Node(NodeReport::of(node, self.session.cluster()))
+        Inspection::Node(NodeReport::of(node, self.run.session().cluster()))
     }
 
     /// Whether the user has opened the inspector, and no other pane has taken its place.
@@ -111,18 +111,18 @@ impl Lab {
 
     /// Whether the user has just selected, killed or restarted the selected node.
     pub(crate) fn is_node_of_interest(&self) -> bool {
-        let last_event = self.session.history().last_step().map(|step| &step.event);
+        let last_event = self.run.session().history().last_step().map(|step| &step.event);
         let was_rebooted = matches!(last_event, Some(Event::Crash(node) | Event::Restart(node)) if *node == self.selection.node);
 
         match self.inspector.node_selected_at {
-            Some(moment) => was_rebooted || moment == self.cache.moment,
+            Some(moment) => was_rebooted || moment == self.run.cache().moment,
             None => was_rebooted && self.selection.event.is_none(),
         }
     }
 
     /// Whether the user has selected a node at this very step.
     pub fn has_just_selected_node(&self) -> bool {
-        self.inspector.node_selected_at == Some(self.cache.moment)
+        self.inspector.node_selected_at == Some(self.run.cache().moment)
     }
 
     /// Opens or closes the inspector. If another pane has taken its place, that closes instead.
@@ -133,7 +133,7 @@ impl Lab {
         self.focus(Pane::InFlight);
 
         // A node that was selected many steps ago is of less interest than the message that is due now.
-        self.inspector.node_selected_at = self.is_node_of_interest().then_some(self.cache.moment);
+        self.inspector.node_selected_at = self.is_node_of_interest().then_some(self.run.cache().moment);
         self.panes.reset_scroll(Pane::Inspector);
 
         // If a timer is next, the mark moves to the message that is inspected.

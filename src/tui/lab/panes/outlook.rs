@@ -18,7 +18,8 @@ pub(crate) mod view;
 /// The state of the pane that shows what can still happen.
 #[derive(Debug, Default)]
 pub struct OutlookPane {
-    /// The exact outlook or the reason why there is none, with the [origin](Lab::origin) that it belongs to.
+    /// The exact outlook or the reason why there is none, with the
+    /// [origin](crate::tui::lab::run::LabRun::origin) that it belongs to.
     exact: Option<((MomentId, usize), Result<ExactOutlook, NoExactOutlook>)>,
     /// The bounded search, if there is no exact outlook.
     cached: Option<CachedOutlook>,
@@ -34,7 +35,7 @@ impl OutlookPane {
 /// The results so far of a bounded search for all outcomes.
 #[derive(Debug)]
 pub struct CachedOutlook {
-    /// The step from which the search started, as [`Lab::origin`] gives it.
+    /// The step from which the search started, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
     origin: (MomentId, usize),
     outlook: Outlook,
     is_over: bool,
@@ -45,7 +46,7 @@ pub struct CachedOutlook {
 impl Lab {
     /// The bounded search for all outcomes, if it belongs to the current step.
     pub fn cached_outlook(&self) -> Option<&CachedOutlook> {
-        self.searches.outlook.cached.as_ref().filter(|cached| cached.origin == self.origin())
+        self.searches.outlook.cached.as_ref().filter(|cached| cached.origin == self.run.origin())
     }
 
     /// What that search has found so far.
@@ -56,7 +57,7 @@ impl Lab {
     /// The exact outlook of this step, or why there is none. `None` until it has been computed.
     pub fn exact_outlook(&self) -> Option<&Result<ExactOutlook, NoExactOutlook>> {
         let (origin, outlook) = self.searches.outlook.exact.as_ref()?;
-        if *origin == self.origin() { Some(outlook) } else { None }
+        if *origin == self.run.origin() { Some(outlook) } else { None }
     }
 
     /// The number of rows that can be selected in the outlook pane.

@@ -22,7 +22,7 @@ struct Page {
 
 /// The names of the printed views that come with the timeline.
 fn history_pages(lab: &Lab) -> impl Iterator<Item = &'static str> + use<> {
-    history_views(lab.facts.profile).map(|view| view.name)
+    history_views(lab.run.facts().profile).map(|view| view.name)
 }
 
 /// The other pages of the open view that this run allows, from the next one.
@@ -34,7 +34,7 @@ fn other_pages(lab: &Lab) -> Vec<Page> {
 
     let is_allowed = |pane: &Pane| match pane {
         Pane::Verdicts => lab.check_verdicts_apply().is_ok(),
-        Pane::Outlook => lab.mode.mission().is_none(),
+        Pane::Outlook => lab.run.mode.mission().is_none(),
         _ => true,
     };
 
@@ -90,7 +90,7 @@ pub(crate) fn draw_list(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) 
 impl Lab {
     /// Opens the past leaders, if there are any, before the timeline opens, and closes them before it closes.
     pub(crate) fn toggle_history_pages(&mut self) {
-        let has_had_leader = self.facts.clients.availability.leaderships().next().is_some();
+        let has_had_leader = self.run.facts().clients.availability.leaderships().next().is_some();
         if self.panes.has_timeline() {
             if self.panes.side() == Some(Pane::Printed) {
                 self.focus(Pane::InFlight);

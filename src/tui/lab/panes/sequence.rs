@@ -42,7 +42,7 @@ impl Lab {
     /// The step that is selected in the sequence diagram, if the diagram is open.
     pub fn selected_step(&self) -> Option<MomentId> {
         let Selection { step, made_at } = self.sequence.selected?;
-        let is_current = made_at == self.session.history().cursor() && self.selection.event.is_none();
+        let is_current = made_at == self.run.session().history().cursor() && self.selection.event.is_none();
         if self.panes.has_sequence() && is_current { Some(step) } else { None }
     }
 
@@ -54,7 +54,7 @@ impl Lab {
     /// Selects a step of the diagram in place of a pending event, or with `None` clears that selection.
     pub(crate) fn select_step(&mut self, step: Option<MomentId>) {
         self.sequence.selected =
-            step.map(|step| Selection { step, made_at: self.session.history().cursor() });
+            step.map(|step| Selection { step, made_at: self.run.session().history().cursor() });
         if step.is_some() {
             self.selection.event = None;
             self.selection.previews_node = false;
@@ -68,14 +68,14 @@ impl Lab {
         }
 
         // The cached rows are valid only for one number of nodes and one language.
-        let nodes = self.facts.nodes.len();
+        let nodes = self.run.facts().nodes.len();
         let language = language.unwrap_or(self.sequence.language);
         if self.sequence.nodes != nodes || self.sequence.language != language {
             self.sequence =
                 SequenceView { selected: self.sequence.selected, nodes, language, ..SequenceView::default() };
         }
 
-        let unchanged_steps = self.sequence.outline.follow(self.session.history());
+        let unchanged_steps = self.sequence.outline.follow(self.run.session().history());
         let middle = self.marked_step().and_then(|step| self.row_of(step)).unwrap_or(self.row_count());
         self.cache_rows(middle.saturating_sub(READY_ROWS)..middle + READY_ROWS, unchanged_steps);
     }
@@ -83,9 +83,9 @@ impl Lab {
     /// Fills the cache with the rows in a range. A cached row is reused if it ends within the first `unchanged_steps`.
     fn cache_rows(&mut self, range: Range<usize>, unchanged_steps: u64) {
         let SequenceView { outline, rows, language, .. } = &mut self.sequence;
-        let catalog = language.catalog().with_names(self.session.names());
+        let catalog = language.catalog().with_names(self.run.session().names());
         let mut old_rows = std::mem::take(rows);
-        let mut reader = RowReader::new(self.session.history());
+        let mut reader = RowReader::new(self.run.session().history());
 
         for span in outline.spans().iter().take(range.end).skip(range.start) {
             let old_row = if span.last <= unchanged_steps { old_rows.remove(span) } else { None };
@@ -102,7 +102,7 @@ impl Lab {
 
     /// The index of the row with this step, if it is in the diagram.
     pub(crate) fn row_of(&self, step: MomentId) -> Option<usize> {
-        let timeline = Timeline::of(self.session.history());
+        let timeline = Timeline::of(self.run.session().history());
         let number = timeline
             .step_number_of(step)
             .filter(|number| (1..=timeline.current_step_number()).contains(number))?;
@@ -111,13 +111,13 @@ impl Lab {
 
     /// The last step of a row.
     pub(crate) fn step_of_row(&self, row: usize) -> Option<MomentId> {
-        Timeline::of(self.session.history()).moment_id(self.sequence.outline.spans().get(row)?.last)
+        Timeline::of(self.run.session().history()).moment_id(self.sequence.outline.spans().get(row)?.last)
     }
 
     /// The rows in a range, as far as they exist. One that is not ready, as on a very tall screen, is computed now.
     pub(crate) fn rows(&self, range: Range<usize>, catalog: &MessageCatalog) -> Vec<Row> {
         let view = &self.sequence;
-        let mut reader = RowReader::new(self.session.history());
+        let mut reader = RowReader::new(self.run.session().history());
 
         let mut rows = Vec::new();
         for span in view.outline.spans().iter().skip(range.start).take(range.len()) {
@@ -154,7 +154,7 @@ impl Lab {
     /// Moves the selection in one list that consists of the diagram's rows and then the pending events.
     pub(crate) fn move_in_sequence(&mut self, by: isize) {
         let rows = self.row_count();
-        let pending = self.events_by_row();
+        let pending = self.run.events_by_row();
         let current = self.current_event();
         let position = match self.selected_step().and_then(|step| self.row_of(step)) {
             Some(row) => row,

@@ -34,7 +34,7 @@ pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
 fn add_printed(cx: Context<'_>, name: &str, rows: &mut TextRows) {
     // The column is only for error messages about typed commands.
     let view = LocatedText { text: name.into(), column: 1 };
-    let output = cx.lab.session.show(Some(&view), cx.catalog);
+    let output = cx.lab.run.session().show(Some(&view), cx.catalog);
     let text = output.unwrap_or_else(|error| describe::diagnostic(&error, cx.catalog));
 
     for line in text.lines() {
@@ -45,10 +45,10 @@ fn add_printed(cx: Context<'_>, name: &str, rows: &mut TextRows) {
 /// The guarantees, violated ones first with their witness.
 fn add_guarantees(cx: Context<'_>, rows: &mut TextRows) {
     let Context { theme, catalog, lab } = cx;
-    let violations = &lab.facts.safety.violations;
+    let violations = &lab.run.facts().safety.violations;
 
     let mut guarantees = Vec::new();
-    for guarantee in lab.facts.profile.guarantees {
+    for guarantee in lab.run.facts().profile.guarantees {
         let violation = violations.iter().find(|violation| violation.guarantee == guarantee.id);
         guarantees.push((guarantee.id, violation));
     }
@@ -65,6 +65,9 @@ fn add_guarantees(cx: Context<'_>, rows: &mut TextRows) {
         } else {
             rows.push(Line::styled(format!("{} {name}", theme.glyphs.yes), theme.strong));
         }
-        rows.paragraph(catalog.get(&describe::guarantee_key(lab.facts.profile, id, "statement")), theme.dim);
+        rows.paragraph(
+            catalog.get(&describe::guarantee_key(lab.run.facts().profile, id, "statement")),
+            theme.dim,
+        );
     }
 }

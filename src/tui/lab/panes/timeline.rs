@@ -52,7 +52,7 @@ struct Grid {
 impl Grid {
     /// Divides the width among the names, the steps and the way back. The last column stays free.
     fn fit(area: Rect, cx: Context<'_>) -> Grid {
-        let history = cx.lab.session.history();
+        let history = cx.lab.run.session().history();
         let longest_name = history.branches().iter().map(|branch| width(&branch.name)).max().unwrap_or(0);
         let name_width = longest_name.min(MAX_NAME_WIDTH).min(usize::from(area.width) / 4);
         let left = area.x + name_width as u16 + NAME_MARGINS;
@@ -85,23 +85,25 @@ impl Lab {
 
     /// Moves one step back or forward through the known steps. It never creates new ones.
     pub(crate) fn move_through_history(&mut self, by: isize) {
-        let history = self.session.history();
+        let history = self.run.session().history();
         if by < 0 && history.cursor() > 0 {
-            self.run(ScriptCommand::Back(1));
+            self.run_command(ScriptCommand::Back(1));
         } else if by > 0 && history.has_future() {
-            self.run(ScriptCommand::Forward(1));
+            self.run_command(ScriptCommand::Forward(1));
         }
     }
 
     pub(crate) fn switch_to_branch(&mut self, index: usize) {
-        self.run(ScriptCommand::SwitchBranch(self.session.history().branches()[index].name.clone()));
+        self.run_command(ScriptCommand::SwitchBranch(
+            self.run.session().history().branches()[index].name.clone(),
+        ));
     }
 }
 
 /// Draws the branches that fit, and below them the other runs.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let Context { theme, lab, .. } = cx;
-    let current = lab.session.history().branch_index();
+    let current = lab.run.session().history().branch_index();
     let grid = Grid::fit(area, cx);
 
     // Other runs get the rows that the branches leave.
@@ -109,7 +111,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     draw_other_runs(painter, below(area, room as u16), cx);
 
     let (up, down) = theme.glyphs.scroll;
-    let shown = tree::visible_rows(&grid.rows, current, lab.earlier_branch(), room);
+    let shown = tree::visible_rows(&grid.rows, current, lab.run.earlier_branch(), room);
     for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
         let is_selected = grid.rows[index].branch == current && lab.panes.focus() == Pane::Timeline;
         let has_hidden_above = position == 0 && index > 0;
@@ -137,7 +139,7 @@ fn draw_branch(
     cx: Context<'_>,
 ) {
     let Context { theme, lab, .. } = cx;
-    let history = lab.session.history();
+    let history = lab.run.session().history();
     let branch = grid.rows[index].branch;
 
     let name = cut(&history.branches()[branch].name, grid.name_width, theme.glyphs.more);
@@ -148,7 +150,7 @@ fn draw_branch(
     draw_steps(painter, line, grid, index, cx);
     let Some(way_back) = &grid.way_back else { return };
     let start = (grid.right + WAY_BACK_GAP, line.y);
-    if lab.earlier_branch() == Some(branch) {
+    if lab.run.earlier_branch() == Some(branch) {
         painter.put(line, start, way_back, theme.dim);
     } else if branch == history.branch_index() && lab.is_timeline_closed_next() {
         painter.put(line, start, cx.catalog.get("pane.close-timeline"), theme.dim);
@@ -157,13 +159,13 @@ fn draw_branch(
 
 /// Says how to return to the branch that the user came from.
 fn way_back(cx: Context<'_>) -> Option<String> {
-    let branch = &cx.lab.session.history().branches()[cx.lab.earlier_branch()?];
+    let branch = &cx.lab.run.session().history().branches()[cx.lab.run.earlier_branch()?];
     Some(cx.catalog.fill("pane.way-back", &[("name", branch.name.clone().into())]))
 }
 
 /// Draws a row for each of the session's other runs, the last one first. A click switches to it.
 fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let runs: Vec<(String, usize)> = cx.lab.session.other_runs().collect();
+    let runs: Vec<(String, usize)> = cx.lab.run.session().other_runs().collect();
     for ((name, steps), row) in runs.into_iter().rev().zip(area.rows()) {
         let values = [("name", name.clone().into()), ("count", steps.into())];
         painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), cx.theme.dim);
@@ -190,8 +192,11 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
             painter.put(line, (column, line.y), theme.glyphs.fork, theme.dim);
             continue;
         }
-        let moment =
-            if depth == 0 { Some(0) } else { lab.session.history().moment_created_on(row.branch, depth) };
+        let moment = if depth == 0 {
+            Some(0)
+        } else {
+            lab.run.session().history().moment_created_on(row.branch, depth)
+        };
         let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
         painter.put(line, (column, line.y), sign, style);
         if let Some(id) = moment {
@@ -214,7 +219,7 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
 /// The mark for a step. Crashes, restarts, requests and timeouts show the letter of their key.
 fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
     let theme = cx.theme;
-    let history = cx.lab.session.history();
+    let history = cx.lab.run.session().history();
     let moment = history.moment(id);
     let has_violation = moment.is_some_and(|moment| !moment.summary.violated_guarantees.is_empty());
     let style = if has_violation { theme.bad } else { theme.strong };
@@ -241,7 +246,7 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
 /// The symbol for a notable step.
 fn landmark(cx: Context<'_>, id: MomentId) -> Option<&'static str> {
     let glyphs = cx.theme.glyphs;
-    let moment = cx.lab.session.history().moment(id)?;
+    let moment = cx.lab.run.session().history().moment(id)?;
     Some(match moment.summary.changed_fields.landmark()? {
         Landmark::NewLeader => glyphs.leader,
         Landmark::Overwritten => glyphs.overwritten,

@@ -55,19 +55,19 @@ pub struct Verdicts {
 impl Lab {
     /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
     pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
-        let is_special = self.facts.config.hides_bugs
-            || self.mode.task().is_some()
-            || self.session.setup().recording.is_some();
+        let is_special = self.run.facts().config.hides_bugs
+            || self.run.mode.task().is_some()
+            || self.run.session().setup().recording.is_some();
         if is_special {
             return Err(UiText::plain("algorithm.no-verdicts"));
         }
-        check_supported(self.facts.profile, &self.facts.config)
+        check_supported(self.run.facts().profile, &self.run.facts().config)
     }
 
     /// Whether the open pane shows verdicts.
     pub fn shows_verdicts(&self) -> bool {
         let is_wanted = match self.panes.side() {
-            Some(Pane::Algorithm) => !self.facts.injected_bugs.is_empty() && !self.is_watching(),
+            Some(Pane::Algorithm) => !self.run.facts().injected_bugs.is_empty() && !self.run.is_watching(),
             side => side == Some(Pane::Verdicts),
         };
         is_wanted && self.check_verdicts_apply().is_ok()
@@ -75,9 +75,9 @@ impl Lab {
 
     /// The setup to judge: that of the run, with the bugs and options of the current step.
     pub(crate) fn verdict_subject(&self) -> Setup {
-        let mut setup = self.session.setup().clone();
-        setup.injected_bugs = self.facts.injected_bugs.clone();
-        setup.config = self.facts.config;
+        let mut setup = self.run.session().setup().clone();
+        setup.injected_bugs = self.run.facts().injected_bugs.clone();
+        setup.config = self.run.facts().config;
         setup
     }
 
@@ -93,11 +93,11 @@ impl Lab {
     fn is_current_subject(&self, subject: &Setup) -> bool {
         // The search chooses its own cluster sizes.
         let mut config = subject.config;
-        config.nodes = self.facts.config.nodes;
+        config.nodes = self.run.facts().config.nodes;
 
-        subject.profile().name == self.facts.profile.name
-            && subject.injected_bugs == self.facts.injected_bugs
-            && config == self.facts.config
+        subject.profile().name == self.run.facts().profile.name
+            && subject.injected_bugs == self.run.facts().injected_bugs
+            && config == self.run.facts().config
     }
 
     /// The run behind the verdicts that are shown, if one fails.

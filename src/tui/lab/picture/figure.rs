@@ -10,7 +10,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::NodeTable;
 use crate::session::Session;
 use crate::sim::history::timeline::Timeline;
-use crate::tui::lab::cache::{map_diagram, map_show};
+use crate::tui::lab::run::cache::{map_diagram, map_show};
 use crate::tui::widgets::lanes::{LaneScene, figure};
 use std::sync::Arc;
 

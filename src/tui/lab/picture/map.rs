@@ -28,7 +28,7 @@ const CONTENTS_WIDTH: u16 = 90;
 /// Draws the ring if the user has chosen it and the area has room for it, and otherwise the lanes.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
     let lab = cx.lab;
-    let table = &lab.cache.overview.table;
+    let table = &lab.run.cache().overview.table;
     let ring = || {
         seating::lab_card_areas(
             to_area(area),
@@ -43,7 +43,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'
     let card_areas: Vec<_> = table.rows.iter().map(|row| row.id).zip(card_areas).collect();
     let scene = MapScene {
         has_contents: area.width >= CONTENTS_WIDTH,
-        ..scene(&lab.cache.diagram, table, Some(lab))
+        ..scene(&lab.run.cache().diagram, table, Some(lab))
     };
     let labels = map::draw(painter, to_area(area), &card_areas, &scene);
     record_clicks(painter, LaneAreas { card_areas, labels, ..LaneAreas::default() });
@@ -51,22 +51,22 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'
 
 /// The rows below the cards that the last key and the messages in flight need.
 pub(crate) fn least_lane_rows(lab: &Lab) -> u16 {
-    let map = scene(&lab.cache.diagram, &lab.cache.overview.table, None);
+    let map = scene(&lab.run.cache().diagram, &lab.run.cache().overview.table, None);
     u16::try_from(lane_scene(&map, lab).least_rows()).unwrap_or(u16::MAX)
 }
 
 fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
     LaneScene {
-        trail: &lab.cache.trail.rows,
-        folded: &lab.cache.trail.folded,
-        recent_after: lab.cache.trail.recent_after,
-        background: &lab.cache.trail.background,
+        trail: &lab.run.cache().trail.rows,
+        folded: &lab.run.cache().trail.folded,
+        recent_after: lab.run.cache().trail.recent_after,
+        background: &lab.run.cache().trail.background,
         has_results: true,
         // A learner who must pick a message needs a row for each.
-        prefers_trail: !lab.is_exercise(),
+        prefers_trail: !lab.run.mode.is_exercise(),
         whole_run: lab.pictured_story().map(BugStory::whole_run_view),
-        loss: lab.loss(),
-        facts: Some(&lab.facts),
+        loss: lab.run.loss(),
+        facts: Some(lab.run.facts()),
         has_numbers: lab.panes.is_typing_command(),
         ..LaneScene::new(map)
     }
@@ -75,8 +75,8 @@ fn lane_scene<'a>(map: &'a MapScene<'a>, lab: &'a Lab) -> LaneScene<'a> {
 /// Draws the lab's clients, cards and lanes.
 pub(crate) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, cx: Context<'_>) {
     let lab = cx.lab;
-    let mut map = scene(&lab.cache.diagram, &lab.cache.overview.table, Some(lab));
-    let next = if let Some(held) = &lab.cache.held_lanes {
+    let mut map = scene(&lab.run.cache().diagram, &lab.run.cache().overview.table, Some(lab));
+    let next = if let Some(held) = &lab.run.cache().held_lanes {
         map.messages = held.flights(lab);
         held.timer.clone()
     } else {
@@ -142,12 +142,12 @@ pub(crate) fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<
         has_captions: true,
         has_table_colors: true,
         has_contents: true,
-        has_all_loops: lab.is_some_and(Lab::is_exercise),
+        has_all_loops: lab.is_some_and(|lab| lab.run.mode.is_exercise()),
     }
 }
 
 fn rival_of(message: &ShownMessage, lab: &Lab) -> Option<RivalStatus> {
-    lab.cache.trail.rivals_in_flight.get(&MessageId(message.id)).copied()
+    lab.run.cache().trail.rivals_in_flight.get(&MessageId(message.id)).copied()
 }
 
 fn record_clicks(painter: &mut Painter<'_>, drawn: LaneAreas) {
@@ -180,16 +180,19 @@ fn in_listed_order<'a>(mut flights: Vec<Flight<'a>>, listed: &[Target]) -> Vec<F
 /// The timer among the listed events or, if there are none, the request that `→` will send.
 fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextEvent> {
     // After going back, `→` plays the recorded step, whatever is due.
-    let recorded =
-        lab.recorded_events().next().filter(|_| lab.selection.event.is_none() && !lab.is_exercise());
+    let recorded = lab
+        .run
+        .recorded_events()
+        .next()
+        .filter(|_| lab.selection.event.is_none() && !lab.run.mode.is_exercise());
     let has_messages = listed.iter().any(|target| matches!(target, Target::Message(_)));
     let request = match recorded {
         Some(event) if !has_messages => Some(event.clone()),
-        _ => lab.opening_request().filter(|_| listed.is_empty()),
+        _ => lab.run.opening_request(lab.selection.node).filter(|_| listed.is_empty()),
     };
     if let Some(Event::Request(node, command)) = request {
         let text = UiText::plain("sequence.request")
-            .with("text", Tile::named_label(Some(&command), &lab.facts.names));
+            .with("text", Tile::named_label(Some(&command), &lab.run.facts().names));
         return Some(NextEvent { node, symbol: Symbol::Client, text, position: 0 });
     }
     if recorded.is_some_and(|event| !matches!(event, Event::Timeout(..))) {
@@ -219,7 +222,7 @@ pub(crate) struct HeldLanes {
 impl HeldLanes {
     pub(crate) fn of(lab: &Lab, lost: Vec<MessageId>) -> HeldLanes {
         let listed = events::view::listed_events(lab);
-        let flights = lab.cache.diagram.messages.iter().map(Flight::at_rest).collect();
+        let flights = lab.run.cache().diagram.messages.iter().map(Flight::at_rest).collect();
         let messages =
             in_listed_order(flights, &listed).iter().map(|flight| flight.message.clone()).collect();
         HeldLanes { messages, timer: next_timer(&listed, lab), lost }
@@ -233,7 +236,7 @@ impl HeldLanes {
     fn flights(&self, lab: &Lab) -> Vec<Flight<'_>> {
         let flights = self.messages.iter().map(|message| {
             let id = MessageId(message.id);
-            let has_ended = lab.in_flight(id).is_none();
+            let has_ended = lab.run.in_flight(id).is_none();
             let progress =
                 if has_ended { Some(1.0) } else { lab.motion().and_then(|motion| motion.progress(id)) };
             Flight {

@@ -8,7 +8,7 @@ use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LaneRows;
-use crate::tui::lab::narration::{Arrival, is_deliberate_drop};
+use crate::tui::lab::run::narration::{Arrival, is_deliberate_drop};
 use crate::tui::lab::{Lab, status, view};
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::{Painter, Wording};
@@ -25,18 +25,21 @@ pub fn open(session: Session) -> Lab {
 
 /// Catches up with the session, which has taken this many steps in the same run. Only their rows are bright.
 pub fn refresh(lab: &mut Lab, steps: usize) {
-    lab.refresh_after(Arrival::Phase { from: lab.cache.moment, steps });
+    lab.refresh_after(Arrival::Phase { from: lab.run.cache().moment, steps });
 }
 
 /// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
 /// heartbeats before it.
 pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, CommandError> {
-    let mut plan = lab.session.plan_phase(recorded);
+    let mut plan = lab.run.session().plan_phase(recorded);
     stop_at_drops(&mut plan);
-    lab.session.run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
+    lab.run
+        .edit()
+        .without_journal()
+        .run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
 
     let steps = &plan.steps[plan.phase_start.unwrap_or(0)..];
-    let timeline = Timeline::of(lab.session.history());
+    let timeline = Timeline::of(lab.run.session().history());
     let from = timeline.moment_id(timeline.current_step_number() - steps.len() as u64).unwrap_or_default();
     lab.show_phase(from, steps);
     Ok(steps.len())
@@ -55,7 +58,7 @@ fn stop_at_drops(plan: &mut PhasePlan) {
 /// Draws the tracker, any injected bugs, the cards with their lanes, and the logs or ballots.
 pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     let cx = Context { theme: painter.theme, catalog: painter.catalog, lab };
-    let rows = LaneRows::USUAL.within(AREA, lab.facts.nodes.len());
+    let rows = LaneRows::USUAL.within(AREA, lab.run.facts().nodes.len());
     // The spare row takes a lost write.
     let table_rows = table::rows(rows.cards > 1, cx).wanted + 1;
 

@@ -64,19 +64,19 @@ fn unfocused_rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
     if has_ballots(cx) && has_card_bodies {
         return band_rows(cx);
     }
-    let rows = cx.lab.facts.nodes.len() as u16 + 1;
+    let rows = cx.lab.run.facts().nodes.len() as u16 + 1;
     TableRows { least: rows, wanted: rows }
 }
 
 /// The bands want a place for each ballot.
 fn band_rows(cx: Context<'_>) -> TableRows {
     // The titles need the room below the proposers, which is two fifths of the width in a textbook's cluster.
-    let config = &cx.lab.facts.config;
+    let config = &cx.lab.run.facts().config;
     let has_room =
         config.has_separate_roles() && 5 * config.proposers().len() >= 2 * usize::from(config.nodes);
     let leaves_room = config.nodes <= MAX_NODES_BESIDE_TITLES;
 
-    let grid = &cx.lab.cache.overview.table.grid;
+    let grid = &cx.lab.run.cache().overview.table.grid;
     let ballots = grid.len.min(MAX_BANDS) as u16;
     let (usual, for_all) = if has_room || leaves_room {
         // The row for an overlap is there from the choice on, so that the table does not shrink with each new ballot.
@@ -89,7 +89,7 @@ fn band_rows(cx: Context<'_>) -> TableRows {
 
 /// Whether there is no entry or ballot yet, and nothing else that cards with bodies do not show.
 fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
-    let grid = &cx.lab.cache.overview.table.grid;
+    let grid = &cx.lab.run.cache().overview.table.grid;
     let has_tiles = grid.columns.iter().any(|column| column.tiles.iter().any(Option::is_some));
     if has_tiles || grid.len > 0 || !grid.observations.is_empty() {
         return false;
@@ -103,7 +103,7 @@ fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
 /// Draws the table. A row more than it needs takes a lost write or a stale read.
 pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Context<'_>) {
     let lab = cx.lab;
-    let table = &lab.cache.overview.table;
+    let table = &lab.run.cache().overview.table;
     let has_focus = lab.panes.focus() == Pane::Nodes;
     let has_all_rows = usize::from(area.height) > table.rows.len();
     let marks_selection = !lab.selection.is_hidden && (!cards.has_bodies || !has_all_rows);
@@ -111,7 +111,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Con
 
     let whole = TableView::new(table);
     let mut next_mark = UiText::plain(whole.next_mark_key.to_string());
-    lab.put_in_known_terms(&mut next_mark);
+    lab.run.mode.put_in_known_terms(&mut next_mark);
 
     let view = TableView {
         next_mark_key: &next_mark.key,
@@ -152,19 +152,19 @@ pub(crate) fn acceptor_headings(
 ) -> Vec<(NodeId, Rect)> {
     let places = band_places(area, screen, cards, cx).filter(|places| places.is_below_cards);
     let mut columns = places.map_or_default(|places| places.cells);
-    columns.retain(|(node, _)| cx.lab.facts.config.acceptors().contains(*node));
+    columns.retain(|(node, _)| cx.lab.run.facts().config.acceptors().contains(*node));
     columns
 }
 
 /// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
 pub(crate) fn has_last_line(cx: Context<'_>) -> bool {
-    let observations = &cx.lab.cache.overview.table.grid.observations;
+    let observations = &cx.lab.run.cache().overview.table.grid.observations;
     !has_ballots(cx) || observations.iter().any(|observation| observation.nodes.is_empty())
 }
 
 /// Whether the protocol has ballots for a single value, and no log.
 fn has_ballots(cx: Context<'_>) -> bool {
-    cx.lab.facts.profile.liveness.is_single_decree
+    cx.lab.run.facts().profile.liveness.is_single_decree
 }
 
 /// Where each node's reply goes, if the table is drawn as bands.
@@ -177,8 +177,8 @@ fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Opti
     let cells: Vec<(NodeId, Rect)> = if is_below_cards {
         cards.columns.clone()
     } else {
-        let card_areas = row_card_areas(to_area(area), cx.lab.facts.nodes.len(), 1);
-        cx.lab.facts.config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
+        let card_areas = row_card_areas(to_area(area), cx.lab.run.facts().nodes.len(), 1);
+        cx.lab.run.facts().config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
     };
     // Without a frame, a blank row keeps the bands apart from the words.
     let prefers_blank_rows = !has_frames(screen);
@@ -187,9 +187,9 @@ fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Opti
 
 /// The ids of the state columns that say what no card does.
 fn state_columns(cards: &Cards, screen: Rect, cx: Context<'_>) -> Vec<&'static str> {
-    let all = cx.lab.cache.overview.table.columns.iter().map(|column| column.id);
+    let all = cx.lab.run.cache().overview.table.columns.iter().map(|column| column.id);
     // Where no majority decides on a log, the data itself is the point, and is on the cards.
-    let is_store_on_cards = !cx.lab.facts.decides_by_majority();
+    let is_store_on_cards = !cx.lab.run.facts().decides_by_majority();
 
     let shown = all.filter(|id| match *id {
         "timeout" | "next" | "match" | "number" => false,
@@ -209,7 +209,7 @@ fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: Context
     for (index, area) in areas.headings {
         record_click(painter, area, Pane::Nodes, Some(Target::Heading(index)));
     }
-    if cx.lab.facts.profile.log_field.is_some() {
+    if cx.lab.run.facts().profile.log_field.is_some() {
         for (node, index, area) in areas.tiles {
             record_click(painter, area, Pane::Nodes, Some(Target::Entry(node, index)));
         }

@@ -38,8 +38,9 @@ impl Lab {
     /// The rounds for this many rows, in the order of their nodes, so that they do not change places.
     pub fn tracked_rounds(&self, rows: u16) -> Vec<&TrackedRound> {
         // Before anything has happened, the phases show what is to come. Later they would pass for a request.
-        let is_shown =
-            |round: &&TrackedRound| round.state != RoundState::NotStarted || self.cache.requests.is_empty();
+        let is_shown = |round: &&TrackedRound| {
+            round.state != RoundState::NotStarted || self.run.cache().requests.is_empty()
+        };
         let Some(tracked) = self.tracked_round().filter(is_shown) else { return Vec::new() };
 
         let rivals = self.rival_rounds(tracked);
@@ -56,24 +57,24 @@ impl Lab {
 
     /// The latest round of each node that competes for a majority, the newest first.
     fn rival_rounds(&self, tracked: &TrackedRound) -> Vec<&TrackedRound> {
-        if !self.facts.decides_by_majority() {
+        if !self.run.facts().decides_by_majority() {
             return Vec::new();
         }
 
         let mut latest: Vec<&TrackedRound> = Vec::new();
-        for round in self.cache.overview.rounds.iter().rev().map(TrackedRound::round_to_show) {
+        for round in self.run.cache().overview.rounds.iter().rev().map(TrackedRound::round_to_show) {
             if latest.iter().all(|later| later.owner != round.owner) {
                 latest.push(round);
             }
         }
 
         latest.retain(|round| {
-            let node = round.owner.and_then(|node| self.facts.node(node));
+            let node = round.owner.and_then(|node| self.run.facts().node(node));
             let is_active =
                 node.is_some_and(|node| matches!(node.activity(), Activity::Campaigning | Activity::Leading));
             // The ballot that the words are about must not hide one that is still running.
             let is_explained_ballot =
-                self.facts.profile.liveness.is_single_decree && round.owner == tracked.owner;
+                self.run.facts().profile.liveness.is_single_decree && round.owner == tracked.owner;
             is_contest(round)
                 && (round.has_just_passed_phase() || is_explained_ballot || (is_active && round.is_open()))
         });
@@ -83,7 +84,7 @@ impl Lab {
     /// The most relevant round. Of equally relevant ones, it is the newest.
     pub fn tracked_round(&self) -> Option<&TrackedRound> {
         let rounds: Vec<&TrackedRound> =
-            self.cache.overview.rounds.iter().map(TrackedRound::round_to_show).collect();
+            self.run.cache().overview.rounds.iter().map(TrackedRound::round_to_show).collect();
         let current = (0..rounds.len()).filter(|index| !yields(rounds[*index], &rounds[index + 1..]));
         current.map(|index| rounds[index]).max_by_key(|round| self.relevance(round))
     }
@@ -92,17 +93,11 @@ impl Lab {
         let is_selected = round.owner == Some(self.selection.node);
         Relevance {
             is_asked_for: is_selected && self.has_just_selected_node(),
-            owns_message: self.explained_message().is_some_and(|message| belongs_to(message, round)),
+            owns_message: self.run.explained_message().is_some_and(|message| belongs_to(message, round)),
             has_just_passed: round.has_just_passed_phase(),
             is_running: round.state == RoundState::Running,
             is_selected,
         }
-    }
-
-    /// The message that the words are about: the one that their step has handled, or else the first that it has sent.
-    pub(crate) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
-        let step = &self.cache.narration.description()?.step;
-        step.message.as_deref().or(step.sent.first().map(|message| &**message))
     }
 }
 

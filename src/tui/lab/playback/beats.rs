@@ -4,7 +4,7 @@ use super::{PlaybackMove, PlaybackMoveKind};
 use crate::model::Event;
 use crate::session::phase::PhasePlan;
 use crate::tui::lab::Lab;
-use crate::tui::lab::narration::Arrival;
+use crate::tui::lab::run::narration::Arrival;
 use std::time::Duration;
 
 /// The number of quiet phases between two searches for one with news.
@@ -33,15 +33,15 @@ impl Lab {
             None if known_quiet > 0 => self.quiet_beat(known_quiet - 1),
             None => self.phase_beat(),
         };
-        self.clock.next_beat = Some(PlaybackMove { origin: self.origin(), kind });
+        self.clock.next_beat = Some(PlaybackMove { origin: self.run.origin(), kind });
     }
 
     /// The automatic write, unless it is the turn of an expired timer. Timers wait for an empty network, so a client that
     /// never yielded would keep them from ever firing.
     fn write_in_turn(&mut self) -> Option<Event> {
-        let write = self.automatic_write()?;
+        let write = self.write_to_play()?;
         let has_expired_timer =
-            self.session.cluster().next_event().is_some_and(|(_, due)| due <= self.facts.time);
+            self.run.session().cluster().next_event().is_some_and(|(_, due)| due <= self.run.facts().time);
         if has_expired_timer && !self.clock.has_yielded {
             self.clock.has_yielded = true;
             return None;
@@ -50,7 +50,7 @@ impl Lab {
     }
 
     fn phase_beat(&self) -> PlaybackMoveKind {
-        let mut plan = self.session.plan_phase_for_screen(self.steps_to_replay(), &[]);
+        let mut plan = self.run.session().plan_phase_for_screen(self.run.steps_to_replay(), &[]);
         let Some(phase_start) = plan.phase_start else { return self.quiet_beat(QUIET_PHASES) };
 
         if let Some(last) = plan.steps.iter().position(|step| self.stops_playback(step)) {
@@ -61,7 +61,7 @@ impl Lab {
     }
 
     fn quiet_beat(&self, more: usize) -> PlaybackMoveKind {
-        PlaybackMoveKind::Quiet { plan: self.session.plan_quiet_phase(), more }
+        PlaybackMoveKind::Quiet { plan: self.run.session().plan_quiet_phase(), more }
     }
 
     /// Plays the planned beat.
@@ -83,7 +83,7 @@ impl Lab {
 
     fn play_plan(&mut self, plan: &PhasePlan) {
         match (self.apply_plan(plan), plan.phase_start) {
-            (Ok(()), Some(start)) => self.show_phase(self.cache.moment, &plan.steps[start..]),
+            (Ok(()), Some(start)) => self.show_phase(self.run.cache().moment, &plan.steps[start..]),
             (Ok(()), None) => self.refresh_after(Arrival::Routine),
             (Err(stop), _) => {
                 self.refresh();

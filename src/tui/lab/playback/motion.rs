@@ -16,7 +16,8 @@ use crate::tui::lab::panes::Target;
 /// The movements from the last event to the next one.
 #[derive(Debug, Default)]
 pub struct Motion {
-    /// The step that it starts from, as [`Lab::origin`] gives it; `None` while nothing moves.
+    /// The step that it starts from, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it; `None`
+    /// while nothing moves.
     origin: Option<(MomentId, usize)>,
     /// The share of the time between the two events that had passed when the motion was planned.
     planned_at: f32,
@@ -71,12 +72,12 @@ impl Lab {
     /// The motion, if there is one and it starts from the step that is shown.
     pub fn motion(&self) -> Option<&Motion> {
         let motion = &self.clock.motion;
-        if motion.origin == Some(self.origin()) { Some(motion) } else { None }
+        if motion.origin == Some(self.run.origin()) { Some(motion) } else { None }
     }
 
     /// Moves everything to where it is after this share of the time between two events.
     pub(crate) fn move_to(&mut self, now: f32) {
-        if self.clock.motion.origin != Some(self.origin()) {
+        if self.clock.motion.origin != Some(self.run.origin()) {
             self.clock.motion = self.plan_motion(now);
         }
         self.clock.motion.now = now;
@@ -95,15 +96,15 @@ impl Lab {
     /// The messages that these steps deliver or drop go all the way. One on a slow link follows the virtual clock, and
     /// the others wait.
     fn plan_phase_motion(&self, steps: &[Step], now: f32) -> Motion {
-        let end_time = steps.last().map_or(self.facts.time, |step| step.time);
+        let end_time = steps.last().map_or(self.run.facts().time, |step| step.time);
 
         let mut glides = Vec::new();
-        for flight in self.facts.messages.iter().filter(|flight| !flight.held) {
+        for flight in self.run.facts().messages.iter().filter(|flight| !flight.held) {
             let message = flight.message.id();
             let from = self.clock.motion.progress(message).unwrap_or(0.0);
             let to = if steps.iter().any(|step| step.event.message() == Some(message)) {
                 1.0
-            } else if self.is_slow(flight.message.from(), flight.message.to()) && end_time < flight.due {
+            } else if self.run.is_slow(flight.message.from(), flight.message.to()) && end_time < flight.due {
                 (end_time - flight.sent_at) as f32 / (flight.due - flight.sent_at) as f32
             } else {
                 from
@@ -111,26 +112,26 @@ impl Lab {
             glides.push(Glide { message, from, to: to.max(from) });
         }
 
-        let duration_ms = end_time.saturating_sub(self.facts.time) as f32;
-        Motion { origin: Some(self.origin()), planned_at: now, now, glides, duration_ms }
+        let duration_ms = end_time.saturating_sub(self.run.facts().time) as f32;
+        Motion { origin: Some(self.run.origin()), planned_at: now, now, glides, duration_ms }
     }
 
     fn plan_step_motion(&self, now: f32) -> Motion {
         let next = self.next_timed_event();
         let next_message = next.as_ref().and_then(|(event, _)| event.message());
-        let duration_ms = next.map_or(0, |(_, time)| time.saturating_sub(self.facts.time)) as f32;
+        let duration_ms = next.map_or(0, |(_, time)| time.saturating_sub(self.run.facts().time)) as f32;
 
         let glides = self.plan_glides(next_message);
-        Motion { origin: Some(self.origin()), planned_at: now, now, glides, duration_ms }
+        Motion { origin: Some(self.run.origin()), planned_at: now, now, glides, duration_ms }
     }
 
     /// The event that playback plays next, and its virtual time. After going back, the known future comes first.
     fn next_timed_event(&self) -> Option<(Event, u64)> {
-        let history = self.session.history();
+        let history = self.run.session().history();
         let next_number = history.depth(history.cursor()) + 1;
-        match Timeline::of(history).moment(next_number).filter(|_| self.is_replaying()) {
+        match Timeline::of(history).moment(next_number).filter(|_| self.run.is_replaying()) {
             Some(moment) => Some((moment.event.clone(), moment.time)),
-            None => self.session.cluster().next_event(),
+            None => self.run.session().cluster().next_event(),
         }
     }
 
@@ -139,14 +140,14 @@ impl Lab {
         let mut glides = Vec::new();
         // The number of events up to and including the one that the loop has reached. The next event is the first.
         let mut events_ahead = 1.0;
-        for target in self.pending_events() {
+        for target in self.run.pending_events() {
             let is_next = next_message.is_some_and(|message| target == Target::Message(message));
             if !is_next {
                 events_ahead += 1.0;
             }
 
             let Target::Message(message) = target else { continue };
-            if !is_next && self.in_flight(message).is_some_and(|flight| flight.held) {
+            if !is_next && self.run.in_flight(message).is_some_and(|flight| flight.held) {
                 continue;
             }
 

@@ -5,15 +5,14 @@
 //! dropping the transition at any time, as every key does, changes nothing but the next frame.
 
 use super::motion::Motion;
-use crate::model::{Event, Facts};
+use crate::model::{Event, UiText};
 use crate::sim::history::MomentId;
-use crate::sim::history::bookmark::HistoryPosition;
-use crate::tui::lab::cache::Cache;
+use crate::tui::lab::panes::Pane;
 use crate::tui::lab::picture::map::HeldLanes;
+use crate::tui::lab::run::cache::ShownStep;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::{Lab, Notice};
 use std::mem::swap;
-use std::sync::Arc;
 use std::time::Duration;
 
 /// The time between two frames.
@@ -26,18 +25,18 @@ const OTHER_STEPS: Duration = Duration::from_millis(400);
 /// The parts of the lab that differ at an earlier step.
 #[derive(Debug)]
 pub(crate) struct EarlierView {
-    position: HistoryPosition,
-    facts: Arc<Facts>,
-    cache: Cache,
+    step: ShownStep,
+    least_lane_rows: u16,
     selection: Selection,
     motion: Motion,
     notice: Option<Notice>,
+    hint: Option<UiText>,
 }
 
 #[derive(Debug)]
 pub(super) struct Transition {
     view: EarlierView,
-    /// The step that it leads to, as [`Lab::origin`] gives it.
+    /// The step that it leads to, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
     target: (MomentId, usize),
     steps: Vec<TimedStep>,
     /// The number of steps that the view has taken.
@@ -59,40 +58,35 @@ impl Lab {
             return None;
         }
         Some(EarlierView {
-            position: HistoryPosition::of(self.session.history()),
-            facts: self.facts.clone(),
-            cache: Cache { hint: None, ..self.cache.clone() },
+            step: self.run.copy_step(),
+            least_lane_rows: self.least_lane_rows,
             selection: Selection { event: None, previews_node: false, ..self.selection },
             motion: Motion::default(),
             notice: None,
+            hint: None,
         })
     }
 
     /// Begins to move from an earlier view to the current step, if a message or a timer has led there.
     pub(crate) fn start_transition(&mut self, view: EarlierView) {
-        let history = self.session.history();
-        let (shared, moments) = history.path_between(view.cache.moment, history.cursor());
+        let history = self.run.session().history();
+        let (shared, moments) = history.path_between(view.step.moment(), history.cursor());
         let has_movement = history.last_step().is_some_and(|step| {
             matches!(step.event, Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..))
         });
-        if shared != view.cache.moment || moments.is_empty() || !has_movement {
+        if shared != view.step.moment() || moments.is_empty() || !has_movement {
             return;
         }
 
         // The heartbeats that `→` has skipped on the way to its phase take no time.
-        let phase = self.phases.played.get(&history.cursor());
+        let phase = self.run.phases.played.get(&history.cursor());
         let skipped = phase.map_or(0, |phase| moments.len().saturating_sub(phase.steps.len()));
         let steps = schedule(&moments, skipped);
 
         // The first frame already shows some movement, and takes no step, so that it is drawn soon.
-        let mut transition = Transition { view, target: self.origin(), steps, shown: 0, elapsed: FRAME };
+        let mut transition = Transition { view, target: self.run.origin(), steps, shown: 0, elapsed: FRAME };
         self.update_view(&mut transition);
         self.clock.transition = Some(transition);
-    }
-
-    /// The step that the last key has led to, even while a frame shows an earlier one.
-    pub(crate) fn moment_after_transition(&self) -> MomentId {
-        self.clock.transition.as_ref().map_or(self.cache.moment, |transition| transition.target.0)
     }
 
     pub(crate) fn end_transition(&mut self) {
@@ -109,7 +103,7 @@ impl Lab {
         }
 
         for step in &transition.steps[transition.shown..due] {
-            transition.view.position.advance(self.session.history(), step.moment);
+            transition.view.step.position.advance(self.run.session().history(), step.moment);
         }
         transition.shown = due;
         self.update_view(&mut transition);
@@ -131,29 +125,25 @@ impl Lab {
     }
 
     fn take_transition(&mut self) -> Option<Transition> {
-        self.clock.transition.take().filter(|transition| transition.target == self.origin())
+        self.clock.transition.take().filter(|transition| transition.target == self.run.origin())
     }
 
     fn swap_view(&mut self, view: &mut EarlierView) {
-        self.session.swap_position(&mut view.position);
-        swap(&mut self.facts, &mut view.facts);
-        swap(&mut self.cache, &mut view.cache);
+        self.run.swap_step(&mut view.step);
+        swap(&mut self.least_lane_rows, &mut view.least_lane_rows);
         swap(&mut self.selection, &mut view.selection);
         swap(&mut self.clock.motion, &mut view.motion);
         swap(&mut self.notice, &mut view.notice);
+        swap(&mut self.hint, &mut view.hint);
     }
 
     /// Brings the view up to its position and time. Its tracker follows the explanation of the whole key.
     fn update_view(&mut self, transition: &mut Transition) {
-        let narration = self.cache.narration.clone();
+        let narration = self.run.cache().narration.clone();
         self.swap_view(&mut transition.view);
 
-        if self.cache.moment != self.session.history().cursor() {
-            let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
-            self.follow_history(narration, Some(earlier_facts));
-        } else {
-            self.cache.narration = narration;
-        }
+        let (end, _) = transition.target;
+        self.run.advance_copy(narration, end, self.panes.scroll(Pane::Nodes));
         self.clock.motion = self.motion_of(transition);
         self.hold_lanes(transition);
 
@@ -162,27 +152,29 @@ impl Lab {
 
     /// Keeps the rows of the lanes once the first step is visible, unless the next message has none.
     fn hold_lanes(&mut self, transition: &Transition) {
-        let history = self.session.history();
+        let history = self.run.session().history();
         let (past, coming) = transition.steps.split_at(transition.shown);
         let events = coming.iter().filter_map(|step| Some(&history.moment(step.moment)?.event));
 
         let has_begun = past.last().is_some_and(|step| !step.at.is_zero());
         let next = events.clone().next().and_then(Event::message);
-        if has_begun && self.cache.held_lanes.as_ref().is_some_and(|held| next.is_none_or(|id| held.has(id)))
+        if has_begun
+            && self.run.cache().held_lanes.as_ref().is_some_and(|held| next.is_none_or(|id| held.has(id)))
         {
             return;
         }
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
-        self.cache.held_lanes = Some(HeldLanes::of(self, lost));
+        self.run.hold_lanes(HeldLanes::of(self, lost));
         if !past.is_empty() {
-            self.update_trail();
+            self.run.update_trail();
+            self.measure_lanes();
         }
     }
 
     /// Each message travels from the step that sent it, or else from the key, to the step in which it arrives.
     fn motion_of(&self, transition: &Transition) -> Motion {
-        let history = self.session.history();
+        let history = self.run.session().history();
         let (past, coming) = transition.steps.split_at(transition.shown);
 
         let mut positions = Vec::new();
@@ -190,7 +182,7 @@ impl Lab {
             let Some(id) = history.moment(step.moment).and_then(|moment| moment.event.message()) else {
                 continue;
             };
-            let Some(flight) = self.in_flight(id) else { continue };
+            let Some(flight) = self.run.in_flight(id) else { continue };
             let sending =
                 past.iter().rfind(|earlier| history.depth(earlier.moment) == flight.message.sent_in_step());
             positions.push((id, share_between(sending, step, transition.elapsed)));
@@ -198,9 +190,9 @@ impl Lab {
 
         let next = &coming[0];
         let until_next_ms =
-            history.moment(next.moment).map_or(0, |moment| moment.time.saturating_sub(self.facts.time));
+            history.moment(next.moment).map_or(0, |moment| moment.time.saturating_sub(self.run.facts().time));
         let elapsed_ms = until_next_ms as f32 * share_between(past.last(), next, transition.elapsed);
-        Motion::at(self.origin(), &positions, elapsed_ms)
+        Motion::at(self.run.origin(), &positions, elapsed_ms)
     }
 }
 

@@ -12,17 +12,17 @@ impl Lab {
     /// The main facts of the cluster, without the first `omitted` of the minor ones.
     pub(crate) fn summary(&self, omitted: usize) -> Vec<UiText> {
         let mut facts = Vec::new();
-        if self.commands.journal.is_behind() {
+        if self.run.journal.is_behind() {
             facts.push(UiText::plain("kept.not-saved"));
-        } else if self.has_unrecorded_steps() {
+        } else if self.run.has_unrecorded_steps() {
             facts.push(UiText::plain("kept.unrecorded"));
         }
 
         // The main fact is who leads, which a comparison says in its titles.
         let is_news = |fact: &&SummaryFact| !self.names_leaders_in_titles() || fact.minor.is_some();
         let is_kept = |fact: &&SummaryFact| fact.minor.is_none_or(|minor| minor as usize >= omitted);
-        let summary = self.cache.overview.summary.iter().filter(is_news).filter(is_kept);
-        facts.extend(summary.map(|fact| qualify(fact.text.clone(), self.session.history())));
+        let summary = self.run.cache().overview.summary.iter().filter(is_news).filter(is_kept);
+        facts.extend(summary.map(|fact| qualify(fact.text.clone(), self.run.session().history())));
         facts
     }
 }

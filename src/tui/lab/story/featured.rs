@@ -59,7 +59,7 @@ pub fn of(profile: &'static Profile) -> impl Iterator<Item = FeaturedBug> {
     })
 }
 
-pub(super) fn find(profile: &'static Profile, bug: &InjectedBug) -> Option<FeaturedBug> {
+pub(crate) fn find(profile: &'static Profile, bug: &InjectedBug) -> Option<FeaturedBug> {
     of(profile).find(|featured| featured.bug == bug)
 }
 

@@ -6,20 +6,20 @@ use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliv
 
 /// Opens a failing run, plays on, replays it without the bug, and finally offers the next bug.
 pub fn watch(lab: &Lab) -> ActionResult {
-    if let Some(story) = lab.story() {
-        if lab.facts.step < story.last_step || story.has_correct_version() {
+    if let Some(story) = lab.run.story() {
+        if lab.run.facts().step < story.last_step || story.has_correct_version() {
             return Ok(LabCommand::Watch);
         }
         return allow_if(!story.is_failing(), LabCommand::Menu(MenuKind::BreakRule), "algorithm.watched");
     }
-    if let Some(bug) = lab.compared_bug() {
+    if let Some(bug) = lab.run.compared_bug() {
         return Ok(LabCommand::WatchBug(bug));
     }
-    if !lab.facts.injected_bugs.is_empty() {
-        crate::experiments::what_if::check_supported(lab.facts.profile, &lab.facts.config)?;
+    if !lab.run.facts().injected_bugs.is_empty() {
+        crate::experiments::what_if::check_supported(lab.run.facts().profile, &lab.run.facts().config)?;
     }
-    let can_search = !lab.facts.injected_bugs.is_empty() && lab.check_verdicts_apply().is_ok();
-    let reason = if lab.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
+    let can_search = !lab.run.facts().injected_bugs.is_empty() && lab.check_verdicts_apply().is_ok();
+    let reason = if lab.run.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
     allow_if(can_search || lab.failing_run().is_some(), LabCommand::Watch, reason)
 }
 
@@ -29,19 +29,19 @@ impl Lab {
         let has_other_use = self.selection.event.is_some()
             || self.searches.condition.is_some()
             || reason_not_to_deliver(self).is_some();
-        self.is_for_watching() && self.is_watching() && !has_other_use
+        self.is_for_watching() && self.run.is_watching() && !has_other_use
     }
 }
 
 /// The catalog key of the words for what [`watch`] does.
 pub fn watch_label(lab: &Lab) -> &'static str {
-    match lab.story() {
+    match lab.run.story() {
         None => "keys.watch",
         Some(_) if lab.clock.playing => "footer.pause",
-        Some(story) if story.has_correct_version() && lab.facts.step == story.last_step => {
+        Some(story) if story.has_correct_version() && lab.run.facts().step == story.last_step => {
             "failure.key-replay"
         }
-        Some(story) if story.is_failing() || lab.facts.step < story.last_step => "keys.go-on",
+        Some(story) if story.is_failing() || lab.run.facts().step < story.last_step => "keys.go-on",
         Some(_) => "failure.key-another",
     }
 }

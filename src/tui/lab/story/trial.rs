@@ -11,10 +11,17 @@ use crate::tui::lab::{Lab, Notice};
 /// A run that begins like the story of a featured bug, but has none of its moves.
 #[derive(Debug)]
 pub(crate) struct Trial {
-    setup: Setup,
+    pub setup: Setup,
     goal: Goal,
     /// The events of the story.
     pub events: Vec<Event>,
+}
+
+impl Trial {
+    /// What to cause, until it has happened.
+    pub fn open_goal(&self, facts: &Facts) -> Option<UiText> {
+        (!self.goal.is_reached(facts)).then(|| self.goal.text())
+    }
 }
 
 /// The harm that a story shows.
@@ -53,36 +60,17 @@ fn lowest_term(facts: &Facts) -> u64 {
 }
 
 impl Lab {
-    /// The trial that the current run is, until the user fixes its bug or adds another.
-    pub(crate) fn trial(&self) -> Option<&Trial> {
-        let trial = self.stories.trials.iter().find(|trial| trial.setup == *self.session.setup())?;
-        // The story of a timer bug is the same run, beside a correct one.
-        let is_story = self.compared_run.is_some() && self.timer_bug_situation().is_some();
-        (trial.setup.injected_bugs == self.facts.injected_bugs && !is_story).then_some(trial)
-    }
-
-    /// What to cause in a trial, until it has happened.
-    pub(crate) fn trial_goal(&self) -> Option<UiText> {
-        let goal = self.trial()?.goal;
-        (!goal.is_reached(&self.facts)).then(|| goal.text())
-    }
-
     /// Whether a bug is tried on the cluster of its story, because the user has no run of their own to inject it into.
     /// A trial that they have played is their own for its bug.
     pub(super) fn tries_afresh(&self, bug: &InjectedBug) -> bool {
-        let setup = self.session.setup();
-        let is_bug_of_trial = self.has_played_trial() && setup.injected_bugs.contains(&bug);
-        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.has_users_step());
+        let setup = self.run.session().setup();
+        let is_bug_of_trial = self.run.has_played_trial() && setup.injected_bugs.contains(&bug);
+        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.run.has_users_step());
         self.is_for_watching() && !is_own_run
     }
 
-    fn has_played_trial(&self) -> bool {
-        let is_trial = self.stories.trials.iter().any(|trial| trial.setup == *self.session.setup());
-        is_trial && self.has_users_step()
-    }
-
     pub(super) fn open_trial(&mut self, featured: FeaturedBug) {
-        let leaves_played_trial = self.has_played_trial();
+        let leaves_played_trial = self.run.has_played_trial();
         let begun = self.begin_trial(featured);
         self.refresh();
         if let Err(stop) = begun {
@@ -108,27 +96,28 @@ impl Lab {
             // Its own seed tells the trial from the story, which may replace it while it has no steps.
             let mut setup = story.setup().clone();
             setup.config.seed = SEED;
-            self.begin_run(setup)?;
+            self.run.edit().begin_run(setup)?;
         }
 
-        let setup = self.session.setup().clone();
-        self.stories.trials.retain(|earlier| earlier.setup != setup);
-        self.stories.trials.push(Trial { setup, goal, events: events.collect() });
+        let setup = self.run.session().setup().clone();
+        self.run.stories.trials.retain(|earlier| earlier.setup != setup);
+        self.run.stories.trials.push(Trial { setup, goal, events: events.collect() });
         Ok(())
     }
 
     /// Undoes the last key. If that leaves a bug for the run that *Break a rule* has prepared, which the user has never
     /// played, the list of bugs opens again.
     pub(crate) fn undo_or_list_bugs(&mut self) {
-        let bugs = self.story().map_or(&self.session.setup().injected_bugs, |story| &story.subject.bugs);
+        let bugs =
+            self.run.story().map_or(&self.run.session().setup().injected_bugs, |story| &story.subject.bugs);
         let bug = bugs.first().copied();
         self.undo();
 
         let has_left_bug =
-            bug.is_some() && self.session.setup().injected_bugs.is_empty() && !self.is_watching();
-        if has_left_bug && self.is_for_watching() && !self.has_users_step() {
+            bug.is_some() && self.run.session().setup().injected_bugs.is_empty() && !self.run.is_watching();
+        if has_left_bug && self.is_for_watching() && !self.run.has_users_step() {
             self.notice = None;
-            self.stories.left_bug = bug;
+            self.run.stories.left_bug = bug;
             self.commands.pending_action = Some(LabCommand::Menu(MenuKind::BreakRule));
         }
     }

@@ -3,8 +3,7 @@
 use super::featured::{self, FeaturedBug};
 use super::{BugStory, Subject, Version};
 use crate::catalog::Setup;
-use crate::experiments::what_if::FailingRun;
-use crate::experiments::what_if::deciding_violation;
+use crate::experiments::what_if::{FailingRun, deciding_violation};
 use crate::explain::pseudocode::Pseudocode;
 use crate::explain::step::{Form, Sentence, Statement, StepDescriber};
 use crate::explain::why::CausalHistory;
@@ -17,7 +16,7 @@ use crate::sim::history::{History, MomentId};
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::picture::trail::story_trail;
+use crate::tui::lab::run::trail::story_trail;
 use std::sync::Arc;
 
 /// A run of the user's that is longer than this keeps the usual picture.
@@ -26,16 +25,16 @@ const MAX_STEPS: u64 = 500;
 impl Lab {
     /// Plays the next part of the story, or else opens one about the injected bugs.
     pub fn watch(&mut self) {
-        let opened = if let Some(story) = self.story() {
-            if self.facts.step < story.last_step {
+        let opened = if let Some(story) = self.run.story() {
+            if self.run.facts().step < story.last_step {
                 return self.toggle_play();
             }
             self.open_correct_version(story.subject.clone())
-        } else if let Some(situation) = self.timer_bug_situation() {
+        } else if let Some(situation) = self.run.timer_bug_situation() {
             return self.open_beside_correct_run(situation);
         } else if let Some(finding) = self.failing_run().cloned() {
             self.open_finding(finding)
-        } else if let Some(featured) = self.injected_featured_bug().filter(|_| !self.shows_verdicts()) {
+        } else if let Some(featured) = self.run.injected_featured_bug().filter(|_| !self.shows_verdicts()) {
             self.open_featured(featured)
         } else {
             return self.wait_for_finding();
@@ -49,13 +48,13 @@ impl Lab {
             return self.open_beside_correct_run(situation);
         }
 
-        let is_stored_apt = self.runs_basic_algorithm() || self.is_watching();
-        if let Some(featured) = featured::find(self.facts.profile, bug).filter(|_| is_stored_apt) {
+        let is_stored_apt = self.run.runs_basic_algorithm() || self.run.is_watching();
+        if let Some(featured) = featured::find(self.run.facts().profile, bug).filter(|_| is_stored_apt) {
             let opened = self.open_featured(featured);
             return self.play_opened(opened);
         }
 
-        if !self.facts.injected_bugs.contains(&bug) {
+        if !self.run.facts().injected_bugs.contains(&bug) {
             self.toggle_bug(bug);
         }
         if !self.has_refused() {
@@ -66,11 +65,11 @@ impl Lab {
     /// Opens the situation of a timer bug, or returns to its start. The correct run beside it has its own timers.
     fn open_beside_correct_run(&mut self, situation: &'static Situation) {
         self.pause();
-        match self.phases.situation.filter(|open| open.name == situation.name) {
+        match self.run.phases.situation.filter(|open| open.name == situation.name) {
             Some(open) => {
                 // The way through its end leaves any branch of the user's own.
-                self.run(ScriptCommand::Goto(open.end as u64));
-                self.run(ScriptCommand::Goto(open.start as u64));
+                self.run_command(ScriptCommand::Goto(open.end as u64));
+                self.run_command(ScriptCommand::Goto(open.start as u64));
             }
             None => self.open_situation(situation),
         }
@@ -79,12 +78,12 @@ impl Lab {
         }
 
         self.compare(Some(OtherRun::SameFaults(Variation::Bugs)));
-        self.cache.hint = self.suggestion();
+        self.update_hint();
     }
 
     /// Shows the way to the current step as a story, if that step violates a guarantee.
     pub(crate) fn make_story_of_violation(&mut self) {
-        let last_step = self.session.history().last_step();
+        let last_step = self.run.session().history().last_step();
         let is_failure =
             last_step.is_some_and(|step| !step.violations.is_empty() && step.number <= MAX_STEPS);
         if is_failure && self.check_verdicts_apply().is_ok() {
@@ -94,7 +93,7 @@ impl Lab {
 
     /// Plays a story that was just added from its start.
     fn play_opened(&mut self, opened: Result<(), CommandError>) {
-        let rewound = opened.and_then(|()| self.run_silently(ScriptCommand::Goto(0)));
+        let rewound = opened.and_then(|()| self.run.edit().run(ScriptCommand::Goto(0)));
         self.clock.playing = false;
         self.selection.event = None;
         self.notice = None;
@@ -123,11 +122,11 @@ impl Lab {
 
     /// From the end of a failing run, opens its twin without bugs.
     fn open_correct_version(&mut self, subject: Subject) -> Result<(), CommandError> {
-        let mut setup = self.session.setup().clone();
+        let mut setup = self.run.session().setup().clone();
         let twin =
-            Comparison::new(OtherRun::with_bugs(&[], setup.profile()), &setup, self.session.history())?;
+            Comparison::new(OtherRun::with_bugs(&[], setup.profile()), &setup, self.run.session().history())?;
         let history = twin.history();
-        let skipped = self.facts.step - history.depth(history.cursor());
+        let skipped = self.run.facts().step - history.depth(history.cursor());
         let prevention = subject.prevention.filter(|moment| twin.refusal(*moment).is_none());
         let marked_step =
             prevention.and_then(|moment| twin.counterpart_of(moment)).map(|moment| history.depth(moment));
@@ -142,22 +141,23 @@ impl Lab {
     /// that was opened before gets its old one.
     fn copy_run(&mut self, setup: &Setup, history: &History) -> Result<(), CommandError> {
         let moves = history.commands_for(&history.path(history.cursor()), ScheduledEventStyle::Explicit);
-        let known = self.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
+        let known =
+            self.run.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
         let commands = if let Some(story) = known {
-            let switch = (story.run != self.session.run_name())
+            let switch = (story.run != self.run.session().run_name())
                 .then(|| ScriptCommand::SwitchBranch(story.run.clone()));
             switch.into_iter().chain([ScriptCommand::Goto(story.end as u64)]).collect()
         } else {
-            self.begin_run(setup.clone())?;
+            self.run.edit().begin_run(setup.clone())?;
             moves
         };
-        commands.into_iter().try_for_each(|command| self.run_silently(command).map(drop))
+        commands.into_iter().try_for_each(|command| self.run.edit().run(command).map(drop))
     }
 
     /// Adds the story that ends at the current step, and finds the step of its bug.
     fn add_failing_story(&mut self, subject: Subject) {
-        let history = self.session.history();
-        let facts = self.session.facts();
+        let history = self.run.session().history();
+        let facts = self.run.session().facts();
         let violation = match subject.guarantee {
             Some(guarantee) => {
                 facts.safety.violations.iter().rfind(|violation| violation.guarantee == guarantee)
@@ -185,12 +185,12 @@ impl Lab {
     }
 
     fn add_story(&mut self, subject: Subject, version: Version, marked_step: Option<u64>) {
-        let history = self.session.history();
+        let history = self.run.session().history();
         let end = history.cursor();
         let marked = marked_step.and_then(|step| history.moment_at(history.branch_index(), step));
         let story = BugStory {
-            run: self.session.run_name(),
-            setup: self.session.setup().clone(),
+            run: self.run.session().run_name(),
+            setup: self.run.session().setup().clone(),
             moves: history.commands_for(&history.path(end), ScheduledEventStyle::Explicit),
             end,
             last_step: history.depth(end),
@@ -203,10 +203,7 @@ impl Lab {
             subject,
         };
 
-        self.stories.opened.retain(|earlier| earlier.run != story.run);
-        self.stories.opened.push(story);
-        self.find_story();
-        self.reset_trail();
+        self.run.set_story(story);
         self.refresh();
     }
 
@@ -217,13 +214,13 @@ impl Lab {
         self.focus(Pane::InFlight);
 
         // A story from a file may have been about another protocol than this run.
-        let Some(bug) = self.facts.profile.bug(bug.name) else { return };
-        let featured = featured::find(self.facts.profile, bug);
+        let Some(bug) = self.run.facts().profile.bug(bug.name) else { return };
+        let featured = featured::find(self.run.facts().profile, bug);
         if let Some(featured) = featured.filter(|_| is_wanted && self.tries_afresh(bug)) {
             self.compare(None);
             self.look_around(|lab| lab.open_trial(featured));
-        } else if self.facts.injected_bugs.contains(&bug) != is_wanted {
-            self.run(if is_wanted { Event::InjectBug(bug) } else { Event::FixBug(bug) }.into());
+        } else if self.run.facts().injected_bugs.contains(&bug) != is_wanted {
+            self.run_command(if is_wanted { Event::InjectBug(bug) } else { Event::FixBug(bug) }.into());
         }
     }
 }

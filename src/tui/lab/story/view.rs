@@ -36,7 +36,7 @@ impl Ending {
     /// `None` unless the picture shows the last step of a story.
     pub fn of(cx: Context<'_>) -> Option<Ending> {
         let Context { catalog, lab, .. } = cx;
-        let story = lab.pictured_story().filter(|story| story.last_step == lab.facts.step)?;
+        let story = lab.pictured_story().filter(|story| story.last_step == lab.run.facts().step)?;
 
         let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
             (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
@@ -52,7 +52,7 @@ impl Ending {
         };
         Some(Ending {
             verdict,
-            has_failed: story.is_failing() || lab.named_violation().is_some(),
+            has_failed: story.is_failing() || lab.run.named_violation().is_some(),
             tag: story.tag(),
             reason: catalog
                 .join_sentences(story.marked_sentences.iter().map(|sentence| sentence.render(catalog))),

@@ -66,7 +66,7 @@ pub(super) fn break_rule(state: &mut State) {
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
             let mut lab = Lab::unrecorded(session);
-            lab.mode = Mode::AfterLesson;
+            lab.run.mode = Mode::AfterLesson;
             lab.look_around(|lab| lab.watch_bug(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
@@ -78,7 +78,7 @@ pub(super) fn break_rule(state: &mut State) {
 pub(super) fn compare_protocols(state: &mut State) {
     match Lab::comparing_protocols() {
         Ok(mut lab) => {
-            lab.mode = Mode::AfterLesson;
+            lab.run.mode = Mode::AfterLesson;
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.message),

@@ -119,7 +119,7 @@ impl Audit<'_> {
     }
 
     fn raw(&self) -> Raw {
-        Raw::of(lab(&self.app).session.history())
+        Raw::of(lab(&self.app).run.session().history())
     }
 
     fn press(&mut self, keys: &str) {
@@ -130,13 +130,13 @@ impl Audit<'_> {
     fn command(&mut self, line: &str) {
         let lab = self.app.screens.lab_mut().unwrap();
         lab.notice = None;
-        if let Ok(Some(command)) = lab.session.parse(line) {
-            lab.run(command);
+        if let Ok(Some(command)) = lab.run.session().parse(line) {
+            lab.run_command(command);
         }
     }
 
     fn record(&mut self, name: &str, texts: &[UiText], verdict: Option<bool>) {
-        let session = &lab(&self.app).session;
+        let session = lab(&self.app).run.session();
         self.results.record(name, verdict == Some(true), || {
             let problem = if verdict.is_some() { "false" } else { "no check" };
             let sentences: Vec<String> =
@@ -156,19 +156,19 @@ impl Audit<'_> {
         match &lab.notice {
             Some(Notice::Info(text)) if text.key.starts_with("phase.") => Some(text.clone()),
             Some(Notice::Stall(stall)) => stall.texts().last().cloned(),
-            _ => lab.cache.hint.clone(),
+            _ => lab.hint.clone(),
         }
     }
 
     fn check_screen(&mut self) {
         let raw = &self.raw();
         let lab = lab(&self.app);
-        let rounds = lab.cache.overview.rounds.clone();
+        let rounds = lab.run.cache().overview.rounds.clone();
 
-        let mut texts = table::texts(&lab.cache.overview.table);
-        texts.extend(lab.cache.hint.clone());
-        texts.extend(observations::texts(&lab.cache.overview.table.grid));
-        let card_texts = cards::texts(&lab.cache.overview);
+        let mut texts = table::texts(&lab.run.cache().overview.table);
+        texts.extend(lab.hint.clone());
+        texts.extend(observations::texts(&lab.run.cache().overview.table.grid));
+        let card_texts = cards::texts(&lab.run.cache().overview);
         let mut stalled = None;
         let mut stall = Vec::new();
         match &lab.notice {
@@ -229,7 +229,7 @@ impl Audit<'_> {
             7..9 => self.press("space"),
             9 => self.press("←"),
             10..14 => self.follow_advice(random),
-            _ => self.command(&disturbance(&lab(&self.app).facts, number, random)),
+            _ => self.command(&disturbance(lab(&self.app).run.facts(), number, random)),
         }
     }
 }

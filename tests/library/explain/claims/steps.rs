@@ -490,23 +490,23 @@ fn watch(run: Run) -> (Trace, Vec<Shown>) {
     let lab = app.screens.lab_mut().unwrap();
     let mut all: Vec<Shown> = Vec::new();
 
-    lab.run(ScriptCommand::Back(length as u64));
+    lab.run_command(ScriptCommand::Back(length as u64));
     for to in 1..=length {
-        lab.run(ScriptCommand::Forward(1));
-        all.push(Shown { before_key: to - 1, from: to - 1, to, texts: lab.explanation_texts() });
+        lab.run_command(ScriptCommand::Forward(1));
+        all.push(Shown { before_key: to - 1, from: to - 1, to, texts: lab.run.explanation_texts() });
     }
 
     for _ in 0..PHASES {
-        let (start, before_key) = (lab.cache.moment, lab.facts.step as usize);
+        let (start, before_key) = (lab.run.cache().moment, lab.run.facts().step as usize);
         lab.play_phase();
-        if lab.cache.moment == start {
+        if lab.run.cache().moment == start {
             break;
         }
-        let Some(phase) = lab.phases.played.get(&lab.cache.moment) else { continue };
-        let to = lab.facts.step as usize;
-        all.push(Shown { before_key, from: to - phase.steps.len(), to, texts: lab.explanation_texts() });
+        let Some(phase) = lab.run.phases.played.get(&lab.run.cache().moment) else { continue };
+        let to = lab.run.facts().step as usize;
+        all.push(Shown { before_key, from: to - phase.steps.len(), to, texts: lab.run.explanation_texts() });
     }
-    (Trace::of(lab.session.history()), all)
+    (Trace::of(lab.run.session().history()), all)
 }
 
 /// Whether a single step leaves the explanation of an earlier one on the screen, as an idle heartbeat may.

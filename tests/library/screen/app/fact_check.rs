@@ -95,7 +95,7 @@ fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
             }
 
             // The last caption states the result, so it must not come early.
-            let history = lab(&app).session.history();
+            let history = lab(&app).run.session().history();
             assert_eq!(history.cursor(), history.len(), "{file:?}");
             press(&mut app, "esc enter");
         }
@@ -137,7 +137,7 @@ fn it_is_played_by_mouse_and_by_touch() {
     click(&mut app, NARROW, "Next claim");
 
     tap(&mut app, &["item-1", "next", "item-0"]);
-    assert_eq!(lab(&app).session.history().cursor(), 0);
+    assert_eq!(lab(&app).run.session().history().cursor(), 0);
     tap(&mut app, &["leave"]);
     assert_shows(&mut app, "You said “partly correct”, but the claim is correct.");
     tap(&mut app, &["item-1", "claims-3"]);
@@ -151,7 +151,7 @@ fn a_passage_after_a_violation_is_explained_by_its_own_steps() {
     while !shows(&mut app, "Redundancy alone") {
         press(&mut app, "→");
     }
-    let words = app.screens.lab().unwrap().explanation_texts();
+    let words = app.screens.lab().unwrap().run.explanation_texts();
     assert!(!words.iter().any(|text| app.catalog().format(text).contains("n1 and n2 apply x=1")));
 }
 

@@ -54,7 +54,7 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
             let mut state = home(language);
             state.size = NORMAL;
             press(&mut state, keys);
-            assert_eq!(state.screens.lab().unwrap().session.facts().profile.name, protocol);
+            assert_eq!(state.screens.lab().unwrap().run.session().facts().profile.name, protocol);
             let opener = state.home.selected;
             press(&mut state, "esc");
             assert!(state.screens.lab().is_none());
@@ -78,7 +78,7 @@ fn a_run_that_was_left_comes_first_and_displaces_no_item() {
     open(&mut state, &["raft"]);
     press(&mut state, "esc");
     open(&mut state, &["resume"]);
-    let facts = &state.screens.lab().unwrap().facts;
+    let facts = state.screens.lab().unwrap().run.facts();
     assert_eq!((facts.profile.name, facts.step), ("passive", 2));
 }
 

@@ -215,7 +215,7 @@ fn a_saved_run_of_a_trace_replays_as_it_ran() {
             Language::En,
             &format!("{moment} `:save {}` enter", file.display()),
         );
-        let fingerprint = lab(&app).session.cluster().fingerprint();
+        let fingerprint = lab(&app).run.session().cluster().fingerprint();
         drop(app);
 
         let replay = session_from_script(&std::fs::read_to_string(file).unwrap());

@@ -65,7 +65,7 @@ pub fn picture(state: &mut State, (columns, height): (u16, u16)) -> String {
 }
 
 fn last_command(state: &State) -> String {
-    state.screens.lab().unwrap().session.script().lines().last().unwrap().into()
+    state.screens.lab().unwrap().run.session().script().lines().last().unwrap().into()
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn a_node_can_get_a_request_time_out_crash_and_be_cut_off() {
         assert_eq!((last_command(&state).as_str(), panel(&state).screen), (command, ScreenKind::Lab));
     }
     tap(&mut state, &["back"]);
-    assert!(state.screens.lab().unwrap().facts.cut_links.iter().any(|cut| !cut.is_empty()));
+    assert!(state.screens.lab().unwrap().run.facts().cut_links.iter().any(|cut| !cut.is_empty()));
 }
 
 #[test]
@@ -144,9 +144,9 @@ fn a_bug_is_injected_by_line_and_its_violation_is_played() {
         update::tick(&mut state, std::time::Duration::ZERO);
     }
     tap(&mut state, &["watch", "watch"]);
-    assert!(state.screens.lab().unwrap().session.history().has_future());
+    assert!(state.screens.lab().unwrap().run.session().history().has_future());
     tap(&mut state, &["more", "algorithm", "line-vote-one-vote"]);
-    assert!(state.screens.lab().unwrap().facts.injected_bugs.is_empty());
+    assert!(state.screens.lab().unwrap().run.facts().injected_bugs.is_empty());
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn buttons_open_the_sequence_diagram_and_move_through_it() {
     tap(&mut state, &["up", "up", "up"]);
     assert!(panel(&state).items().any(|item| text(item).contains("n1 starts an election for term 1")));
     tap(&mut state, &["go-there", "sequence"]);
-    assert_eq!(state.screens.lab().unwrap().facts.step, 1);
+    assert_eq!(state.screens.lab().unwrap().run.facts().step, 1);
     assert!(!picture(&mut state, (44, 24)).contains("election timer"));
 }
 
@@ -225,7 +225,7 @@ fn the_goals_take_as_few_taps() {
     tap(&mut app, &["links", "[Heal]"]);
     assert!(!is_cut(&app));
     tap(&mut app, &["more", "faster", "new-run", "[Start over]"]);
-    assert!(lab(&app).session.history().is_empty() && lab(&app).clock.speed == 1);
+    assert!(lab(&app).run.session().history().is_empty() && lab(&app).clock.speed == 1);
     tap(&mut app, &["new-run", "[Log repair]"]);
     assert!(panel(&app).items().any(|item| text(item).contains("Press Next phase to watch the repair")));
 }

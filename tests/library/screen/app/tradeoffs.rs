@@ -111,9 +111,9 @@ fn a_lost_write_is_traced_to_its_step_in_the_lab() {
         assert_shows(&mut app, text);
     }
     press(&mut app, "esc");
-    let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
+    let (saved, stop) = Session::from_script(&lab(&app).run.session().script()).unwrap();
     assert!(stop.is_none());
-    assert_eq!(saved.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
+    assert_eq!(saved.cluster().fingerprint(), lab(&app).run.session().cluster().fingerprint());
 
     // The keys do not wait for the runs, which the lab had taken.
     press(&mut app, "esc pgdn enter");

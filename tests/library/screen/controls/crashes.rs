@@ -13,29 +13,29 @@ use synod::model::Event;
 fn r_restarts_the_node_that_is_down() {
     for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(entry.profile.name, "2 k 4 k r 3");
-        assert_eq!(lab(&app).facts.down().to_string(), "n2", "the selected node comes first");
+        assert_eq!(lab(&app).run.facts().down().to_string(), "n2", "the selected node comes first");
         assert!(footer_cells(&app, (120, 30)).concat().contains("r restart n2"));
 
         press(&mut app, "r");
-        assert!(lab(&app).facts.down().is_empty());
+        assert!(lab(&app).run.facts().down().is_empty());
         press(&mut app, "r");
         assert!(narrow_screen(&mut app).contains("No node is down"));
 
         tap(&mut app, &["back", "restart-other"]);
-        assert!(lab(&app).facts.down().is_empty());
+        assert!(lab(&app).run.facts().down().is_empty());
     }
 }
 
 #[test]
 fn a_second_k_leaves_a_proposal_with_one_acceptor() {
     let mut app = home_lab("paxos", "<send-proposal> space k k → →");
-    assert!(lab(&app).facts.messages.is_empty());
+    assert!(lab(&app).run.facts().messages.is_empty());
     press(&mut app, "`:expect nodes|rejectattr('accepted_value', 'none')|list|length == 1` enter");
     assert!(screen(&mut app, WIDE).contains("True:"));
 
     let mut state = open("lab=cluster raft nodes=5\nfire n1 election", Language::En);
     tap(&mut state, &["crash", "drop-sent"]);
-    assert!(state.screens.lab().unwrap().facts.messages.is_empty());
+    assert!(state.screens.lab().unwrap().run.facts().messages.is_empty());
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
         let mut app = home_lab("raft", &format!("→ {victim} k"));
         for _ in 0..6 {
             let selected = lab(&app).selected_message().unwrap().clone();
-            assert!(lab(&app).arrives(&selected));
+            assert!(lab(&app).run.arrives(&selected));
             press(&mut app, "space");
             assert_eq!(last_event(&app), Event::Deliver(selected.message.id()));
         }
@@ -79,7 +79,7 @@ fn in_paxos_k_kills_the_node_that_was_restarted_unless_the_user_has_selected_ano
 #[test]
 fn in_raft_k_kills_the_new_leader_and_not_the_restarted_one() {
     let mut app = home_lab("raft", "<elect-leader> k <elect-leader> r");
-    let leader = lab(&app).facts.newest_leader().unwrap().id;
+    let leader = lab(&app).run.facts().newest_leader().unwrap().id;
     press(&mut app, "k");
     assert_ne!(leader, node(1));
     assert_eq!(last_event(&app), Event::Crash(leader));

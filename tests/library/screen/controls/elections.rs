@@ -22,10 +22,10 @@ fn a_dead_leader_is_replaced_and_catches_up_without_a_request() {
 #[test]
 fn idle_heartbeats_need_no_key_and_leave_no_row() {
     let mut app = open("→*4");
-    let step = lab(&app).facts.step;
+    let step = lab(&app).run.facts().step;
     press(&mut app, "→");
     assert_shows(&mut app, "Only heartbeats remain.");
-    assert_eq!(lab(&app).facts.step, step);
+    assert_eq!(lab(&app).run.facts().step, step);
 
     press(&mut app, "space*10 c enter");
     assert!(!narrow_screen(&mut app).contains("─ heartbeat"));

@@ -155,7 +155,7 @@ fn the_footer_offers_a_restart_while_any_node_is_down() {
 fn in_a_mission_the_restart_leaves_the_hint_and_the_digits() {
     let mut app = missions::open("stop-writes", Language::En);
     press(&mut app, "2 k 1");
-    let digits = format!("1-{}", lab(&app).facts.nodes.len());
+    let digits = format!("1-{}", lab(&app).run.facts().nodes.len());
     assert_footer_has(&mut app, &[80, 100, 120], &[&digits, "r", "H", "?"]);
 }
 

@@ -29,7 +29,7 @@ fn run(app: &mut App, line: &str) {
 
 fn answer(app: &App) -> String {
     let view = LocatedText { text: "given".into(), column: 1 };
-    lab(app).session.show(Some(&view), app.language.catalog()).unwrap()
+    lab(app).run.session().show(Some(&view), app.language.catalog()).unwrap()
 }
 
 /// A text without the spaces and signs that wrapping and scrolling add.
@@ -38,7 +38,7 @@ fn letters(text: &str) -> String {
 }
 
 fn logs(app: &App) -> Vec<Vec<u64>> {
-    let logs = lab(app).facts.nodes.iter().map(|node| node.log().unwrap().entries());
+    let logs = lab(app).run.facts().nodes.iter().map(|node| node.log().unwrap().entries());
     logs.map(|entries| entries.iter().map(|(_, entry)| entry.term).collect()).collect()
 }
 
@@ -65,9 +65,9 @@ fn figure_7_is_typed_read_and_watched_on_a_small_screen() {
         assert_eq!(comments.iter().find(|comment| !pages.contains(*comment)), None);
 
         press(&mut app, "`:open given` enter");
-        assert_eq!(lab(&app).facts.step, 0);
+        assert_eq!(lab(&app).run.facts().step, 0);
         let mut frames = letters(&screen(&mut app, NARROW));
-        while lab(&app).session.history().has_future() {
+        while lab(&app).run.session().history().has_future() {
             press(&mut app, "→");
             frames += &letters(&screen(&mut app, NARROW));
         }
@@ -120,7 +120,7 @@ fn a_path_opens_as_a_file_manager_quotes_it() {
     for typed in [format!("\"{file}\""), format!("'{file}' "), escaped] {
         let mut app = home_lab("raft", "");
         run(&mut app, &format!("open {typed}"));
-        assert_eq!(lab(&app).facts.step, 1, "{typed}");
+        assert_eq!(lab(&app).run.facts().step, 1, "{typed}");
     }
 }
 
@@ -140,7 +140,7 @@ fn assert_resumes(script: &str, lines: &[&str]) -> Session {
 
     let state =
         |session: &Session| (session.run_name(), session.history().len(), session.cluster().fingerprint());
-    let expected = state(&lab(&app).session);
+    let expected = state(lab(&app).run.session());
     drop(app);
     let (resumed, warning) = journal::reopen(&settings()).unwrap();
     assert_eq!((state(&resumed), warning), (expected, None), "{lines:?}");

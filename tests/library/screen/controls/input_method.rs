@@ -12,7 +12,7 @@ fn a_full_width_colon_opens_the_prompt_and_typed_text_keeps_its_characters() {
             app.key(code.into());
         }
     }
-    let script = lab(&app).session.script();
+    let script = lab(&app).run.session().script();
     assert!(script.contains("crash n1\n") && script.contains("request n2 你好，世界\n"), "{script}");
     app.key(KeyCode::Char('к').into());
     assert!(screen(&mut app, (120, 36)).contains("Switch the input method"));

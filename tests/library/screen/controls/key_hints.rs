@@ -31,13 +31,13 @@ struct Observed {
 
 impl Observed {
     fn of(lab: &Lab) -> Observed {
-        let history = lab.session.history();
+        let history = lab.run.session().history();
         Observed {
             cursor: history.cursor(),
             moments: history.len(),
             focus: lab.panes.focus(),
             told: lab.explained().moment,
-            down: lab.facts.down().len(),
+            down: lab.run.facts().down().len(),
             branches: history.branches().len(),
             sequence: lab.panes.has_sequence(),
         }
@@ -46,7 +46,7 @@ impl Observed {
 
 /// Whether the last event is of this kind.
 fn last(app: &App, is: fn(&Event) -> bool) -> bool {
-    lab(app).session.history().last_step().is_some_and(|step| is(&step.event))
+    lab(app).run.session().history().last_step().is_some_and(|step| is(&step.event))
 }
 
 fn asks(app: &App, ask: MenuKind) -> bool {
@@ -73,7 +73,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "crash" => now.down == before.down + 1,
         "restart" => now.down + 1 == before.down,
         "drop-sent" => last(app, |event| matches!(event, Event::Drop(_))) && now.down == before.down,
-        "watch" => lab(app).clock.playing && lab(app).session.history().has_future(),
+        "watch" => lab(app).clock.playing && lab(app).run.session().history().has_future(),
         "drop" => last(app, |event| matches!(event, Event::Drop(_))),
         "request" => types(app, "request n"),
         "search" => types(app, "/"),
@@ -211,7 +211,7 @@ fn lessons_name_the_keys_of_the_table() {
 fn shift_makes_no_difference_to_the_phase_key() {
     let mut shifted = raft("");
     let _ = shifted.key(KeyEvent::new(KeyCode::Right, KeyModifiers::SHIFT));
-    assert_eq!(lab(&shifted).session.script(), lab(&raft("→")).session.script());
+    assert_eq!(lab(&shifted).run.session().script(), lab(&raft("→")).run.session().script());
 }
 
 #[test]
@@ -233,7 +233,7 @@ fn a_key_that_does_nothing_says_why() {
 fn esc_closes_the_innermost_thing_and_the_run_is_found_again() {
     let mut app = raft("tab s");
     press(&mut app, "`:show logs` enter");
-    let moments = lab(&app).session.history().len();
+    let moments = lab(&app).run.session().history().len();
     let mut pressed = 0;
     while app.screens.lab().is_some() {
         press(&mut app, "esc");
@@ -241,7 +241,7 @@ fn esc_closes_the_innermost_thing_and_the_run_is_found_again() {
     }
     assert!((3..8).contains(&pressed), "{pressed}");
     press(&mut app, "enter");
-    assert_eq!(lab(&app).session.history().len(), moments, "home goes on with the lab as it was left");
+    assert_eq!(lab(&app).run.session().history().len(), moments, "home goes on with the lab as it was left");
 }
 
 /// A lesson at a task.
@@ -302,10 +302,10 @@ fn each_key_of_a_lesson_does_what_its_label_says() {
 fn the_next_change_skips_heartbeats() {
     let lines = ["run until leaders|length == 1", "settle", "request n1 x", "run 100ms"];
     let mut app = app(session("raft", &[], &lines), Language::En);
-    let leader = lab(&app).facts.newest_leader().unwrap().id;
+    let leader = lab(&app).run.facts().newest_leader().unwrap().id;
     press(&mut app, &format!("{} k", leader.index() + 1));
     let mut keys = 0;
-    while lab(&app).facts.leaders().count() == 0 {
+    while lab(&app).run.facts().leaders().count() == 0 {
         press(&mut app, "n");
         keys += 1;
     }
@@ -316,16 +316,16 @@ fn the_next_change_skips_heartbeats() {
 fn the_next_change_skips_votes() {
     let mut app = app(session("raft", &[], &["fire n1 election"]), Language::En);
     press(&mut app, "n");
-    assert_eq!((lab(&app).facts.leaders().count(), lab(&app).facts.step > 2), (1, true));
+    assert_eq!((lab(&app).run.facts().leaders().count(), lab(&app).run.facts().step > 2), (1, true));
 }
 
 #[test]
 fn the_next_change_walks_the_known_future_and_says_when_nothing_is_left_to_change() {
     let lines = ["run until leaders|length == 1", "settle", "run 100ms"];
     let mut app = app(session("raft", &[], &lines), Language::En);
-    let branches = lab(&app).session.history().branches().len();
+    let branches = lab(&app).run.session().history().branches().len();
     press(&mut app, "n");
-    assert!(lab(&app).facts.messages.is_empty() && lab(&app).notice.is_some());
+    assert!(lab(&app).run.facts().messages.is_empty() && lab(&app).notice.is_some());
     press(&mut app, "←*3 n");
-    assert_eq!(lab(&app).session.history().branches().len(), branches, "nobody has changed the past");
+    assert_eq!(lab(&app).run.session().history().branches().len(), branches, "nobody has changed the past");
 }

@@ -80,7 +80,7 @@ fn the_status_line_names_the_leader_and_a_violation() {
     let old = led(&["fire n3 election"]);
     assert!(first(&old).contains("term 2 · n1 still leads term 1"), "{}", first(&old));
     let broken = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
-    let name = format!("guarantee.{}.name", lab(&broken).facts.safety.violations[0].guarantee);
+    let name = format!("guarantee.{}.name", lab(&broken).run.facts().safety.violations[0].guarantee);
     assert!(first(&broken).contains(broken.catalog().get(&name)), "{}", first(&broken));
 }
 
@@ -93,13 +93,13 @@ fn a_predicted_effect_is_the_real_one() {
         let seen = screen(&mut app, (400, 36));
         let predicted =
             seen.lines().find_map(|row| row.strip_prefix(" If it goes next: ")).unwrap().to_string();
-        let explained = lab(&app).explanation_texts();
+        let explained = lab(&app).run.explanation_texts();
         press(&mut app, "space");
 
         // An idle heartbeat leaves the last explanation in place, but `play` describes it.
-        if lab(&app).explanation_texts() == explained {
-            let step = lab(&app).session.history().last_step().unwrap();
-            let profile = lab(&app).facts.profile;
+        if lab(&app).run.explanation_texts() == explained {
+            let step = lab(&app).run.session().history().last_step().unwrap();
+            let profile = lab(&app).run.facts().profile;
             let line = synod::session::describe::line(0, step, profile, Language::En.catalog());
             assert!(line.contains(&predicted), "{predicted}\n{line}");
             continue;
@@ -130,10 +130,10 @@ fn space_performs_the_selected_event() {
     press(&mut app, "↓ ↓");
     let id = lab(&app).selected_message().unwrap().message.id();
     press(&mut app, "space");
-    let last = |app: &App| lab(app).session.history().last_step().unwrap().event.clone();
+    let last = |app: &App| lab(app).run.session().history().last_step().unwrap().event.clone();
     assert_eq!(last(&app), Event::Deliver(id));
     // Timers follow the messages.
-    while lab(&app).selection.event != lab(&app).pending_events().last().copied() {
+    while lab(&app).selection.event != lab(&app).run.pending_events().last().copied() {
         press(&mut app, "↓");
     }
     assert!(column(&app).contains("'s election timeout in "), "{}", column(&app));
@@ -193,7 +193,8 @@ fn two_keys_explain_a_missing_vote() {
     assert_ne!(lab(&app).current_event(), before);
     press(&mut app, "space");
     assert!(
-        !lab(&app).pending_events().contains(&lab(&app).selection.event.unwrap()) || lab(&app).facts.step > 4
+        !lab(&app).run.pending_events().contains(&lab(&app).selection.event.unwrap())
+            || lab(&app).run.facts().step > 4
     );
 }
 
@@ -208,17 +209,17 @@ fn skipping_continues_or_says_what_is_missing() {
     {
         let mut app = led(lines);
         for _ in 0..20 {
-            let (step, notice) = (lab(&app).facts.step, lab(&app).facts.messages.len());
+            let (step, notice) = (lab(&app).run.facts().step, lab(&app).run.facts().messages.len());
             press(&mut app, "n");
             let seen = screen(&mut app, WIDE);
             if seen.contains(expected_text) {
                 break;
             }
-            assert!(lab(&app).facts.step > step, "{notice} on their way, and nothing happens\n{seen}");
+            assert!(lab(&app).run.facts().step > step, "{notice} on their way, and nothing happens\n{seen}");
         }
         let seen = screen(&mut app, WIDE);
         assert!(seen.contains(expected_text), "{seen}");
-        assert!(lab(&app).facts.messages.iter().all(|flight| flight.held), "{seen}");
+        assert!(lab(&app).run.facts().messages.iter().all(|flight| flight.held), "{seen}");
     }
 }
 
@@ -226,9 +227,9 @@ fn skipping_continues_or_says_what_is_missing() {
 fn the_list_wraps_around_and_a_delivery_keeps_the_position() {
     let mut app = led(&["request n1 x"]);
     press(&mut app, "↑");
-    assert_eq!(lab(&app).selection.event, lab(&app).pending_events().last().copied());
+    assert_eq!(lab(&app).selection.event, lab(&app).run.pending_events().last().copied());
     press(&mut app, "↓ ↓");
-    let due = lab(&app).pending_events();
+    let due = lab(&app).run.pending_events();
     assert_eq!(lab(&app).selection.event, Some(due[1]));
     press(&mut app, "space");
     assert_eq!(lab(&app).selection.event, Some(due[2]), "the next one stands there now");
@@ -243,18 +244,18 @@ fn restarting_a_run_keeps_the_old_one() {
         press(&mut app, &format!("`{words}` enter"));
         if words == "another protocol" {
             press(&mut app, "[Paxos]");
-            assert_eq!(lab(&app).facts.profile.name, "paxos");
+            assert_eq!(lab(&app).run.facts().profile.name, "paxos");
         }
         let nodes = if words.contains("three") { 3 } else { 5 };
-        assert_eq!((lab(&app).facts.nodes.len(), lab(&app).facts.step), (nodes, 0), "{words}");
+        assert_eq!((lab(&app).run.facts().nodes.len(), lab(&app).run.facts().step), (nodes, 0), "{words}");
         press(&mut app, "n `:switch run-1` enter");
-        assert!(lab(&app).facts.newest_leader().is_some() && lab(&app).facts.step > 3, "{words}");
+        assert!(lab(&app).run.facts().newest_leader().is_some() && lab(&app).run.facts().step > 3, "{words}");
     }
     let mut app = led(&[]);
     press(&mut app, "`:help` enter");
     assert!(column(&app).contains("next phase"), "{}", column(&app));
     press(&mut app, "esc `:reset` enter");
-    assert_eq!(lab(&app).facts.step, 0);
+    assert_eq!(lab(&app).run.facts().step, 0);
 }
 
 #[test]
@@ -276,7 +277,7 @@ fn a_refusal_of_an_older_term_names_the_stale_term() {
     let first = ["request n1 x", "hold n1>n3 append", "settle", "fire n2 election", "settle"];
     let then = ["fire n1 election", "settle", "release n1>n3 append", "deliver n1>n3 append"];
     let mut app = led(&[&first[..], &then].concat());
-    assert_eq!(lab(&app).facts.newest_leader().unwrap().id.to_string(), "n1");
+    assert_eq!(lab(&app).run.facts().newest_leader().unwrap().id.to_string(), "n1");
     let seen = screen(&mut app, (160, 45));
     assert!(seen.contains("✗ rejected: stale term ●"), "{seen}");
 }
@@ -290,24 +291,28 @@ fn a_new_branch_is_announced_with_the_way_back() {
     press(&mut app, "v [Compare runs] enter");
     assert!(column(&app).contains("main  leader n1"), "{}", column(&app));
     press(&mut app, "esc tab*3 ↑");
-    assert_eq!(lab(&app).session.history().branch().name, "main");
+    assert_eq!(lab(&app).run.session().history().branch().name, "main");
 }
 
 #[test]
 fn a_server_is_cut_off_with_two_keys() {
     let mut app = led(&[]);
     press(&mut app, "x o");
-    let moments = lab(&app).session.history().len();
+    let moments = lab(&app).run.session().history().len();
     press(&mut app, "o esc");
-    assert_eq!(lab(&app).session.history().len(), moments, "once more changes nothing");
+    assert_eq!(lab(&app).run.session().history().len(), moments, "once more changes nothing");
     assert!(screen(&mut app, WIDE).contains("minority"));
     // Links that are already cut stay cut, even if only in one direction.
     press(&mut app, "5 x o esc");
-    let is_alone = |app: &App, node: usize| lab(app).facts.cut_links[node].len() == 4;
-    assert!(is_alone(&app, 0) && is_alone(&app, 4) && !is_alone(&app, 1), "{:?}", lab(&app).facts.cut_links);
+    let is_alone = |app: &App, node: usize| lab(app).run.facts().cut_links[node].len() == 4;
+    assert!(
+        is_alone(&app, 0) && is_alone(&app, 4) && !is_alone(&app, 1),
+        "{:?}",
+        lab(&app).run.facts().cut_links
+    );
     let mut one_way = led(&["cut n1>n2"]);
     press(&mut one_way, "5 x o esc");
-    assert!(lab(&one_way).facts.cut_links[0].len() == 2 && is_alone(&one_way, 4));
+    assert!(lab(&one_way).run.facts().cut_links[0].len() == 2 && is_alone(&one_way, 4));
     press(&mut app, "x a esc");
     assert!(!screen(&mut app, WIDE).contains("minority"));
 }
@@ -338,7 +343,7 @@ fn the_palette_finds_every_action() {
     assert!(lab(&app).panes.has_sequence());
     press(&mut app, "ctrl-p");
     press(&mut app, "`crash n2` enter");
-    assert!(!lab(&app).facts.nodes[1].up, "lines are found, too");
+    assert!(!lab(&app).run.facts().nodes[1].up, "lines are found, too");
 }
 
 #[test]
@@ -346,10 +351,10 @@ fn the_palette_finds_every_action() {
 fn a_click_selects_and_a_second_one_opens() {
     for size in [WIDE, (80, 24)] {
         let mut app = led(&["request n1 x"]);
-        let Target::Message(second) = lab(&app).pending_events()[1] else {
+        let Target::Message(second) = lab(&app).run.pending_events()[1] else {
             panic!("four messages are on their way")
         };
-        let (id, step) = (second.to_string(), lab(&app).facts.step);
+        let (id, step) = (second.to_string(), lab(&app).run.facts().step);
         let click_second = |app: &mut App| {
             let labels = crate::screen::picture::busy_map::map(app, size).labels;
             let (_, area) = labels.iter().find(|(id, _)| *id == second).unwrap();
@@ -360,7 +365,7 @@ fn a_click_selects_and_a_second_one_opens() {
         click_second(&mut app);
         assert_eq!(lab(&app).selected_message().unwrap().message.id().to_string(), id);
         click_second(&mut app);
-        assert_eq!(lab(&app).facts.step, step + 1, "{size:?}");
+        assert_eq!(lab(&app).run.facts().step, step + 1, "{size:?}");
         click(&mut app, size, "n4 follower");
         assert_eq!(lab(&app).selection.node.to_string(), "n4");
         let mut app = led(&[]);
@@ -396,8 +401,10 @@ fn views_of_show_open_from_the_menu() {
         press(&mut app, &format!("v [Timeline] tab*{page}"));
         assert!(lab(&app).panes.has_timeline());
         assert_eq!(lab(&app).panes.side(), Some(Pane::Printed));
-        let printed =
-            lab(&app).session.show(Some(&LocatedText { text: view.name.into(), column: 1 }), app.catalog());
+        let printed = lab(&app)
+            .run
+            .session()
+            .show(Some(&LocatedText { text: view.name.into(), column: 1 }), app.catalog());
         let seen = screen(&mut app, SIZES[0]);
         assert!(seen.contains(printed.unwrap().lines().next().unwrap()), "{}\n{seen}", view.name);
         press(&mut app, "esc");

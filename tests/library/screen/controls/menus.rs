@@ -104,7 +104,7 @@ impl Crawler {
         if lab(&app).panes.side().is_some() {
             app.size = WIDE;
         }
-        let before = (render(&mut app), lab(&app).origin());
+        let before = (render(&mut app), lab(&app).run.origin());
 
         update::perform(&mut app, item.command.clone());
         if item.command == UiCommand::LabCommand(LabCommand::SavePhases) {
@@ -117,7 +117,7 @@ impl Crawler {
         if let Some(Notice::Stopped(stop)) = &lab(&app).notice {
             return Err(format!("is refused: {stop}"));
         }
-        let after = (render(&mut app), lab(&app).origin());
+        let after = (render(&mut app), lab(&app).run.origin());
         if after == before && app.flow == Flow::default() {
             return Err("changes nothing".into());
         }
@@ -151,7 +151,7 @@ fn assert_no_internal_error(app: &mut App, name: &str) {
     assert!(!has_raw_text && !screen.contains("{{"), "{name}\n{screen}");
 
     // Only a run with other bugs, or another branch, may be unable to follow.
-    let session = &lab(app).session;
+    let session = lab(app).run.session();
     if let Some(twin) =
         session.twin().filter(|twin| !matches!(twin.other(), OtherRun::Bugs(_) | OtherRun::Branch(_)))
     {
@@ -187,7 +187,7 @@ fn equal_timeouts_expire_in_one_phase_and_split_the_first_vote() {
     assert!(!narrow_screen(&mut app).contains("shortest"));
     for keys in ["→", "u →"] {
         press(&mut app, keys);
-        assert_eq!(lab(&app).facts.step, 5);
+        assert_eq!(lab(&app).run.facts().step, 5);
     }
     press(&mut app, "→*3");
     assert!(holds(&app, "led|length == 0"));
@@ -199,7 +199,7 @@ fn with_leases_the_offered_read_uses_one() {
     app.perform("read");
     press(&mut app, "enter");
     assert_matches!(last_event(&app), Event::Read(_, _, ReadMode::Lease));
-    assert!(lab(&app).facts.clients.newest_first().next().unwrap().1.reply().is_some());
+    assert!(lab(&app).run.facts().clients.newest_first().next().unwrap().1.reply().is_some());
 }
 
 #[test]
@@ -211,16 +211,16 @@ fn choosing_groups_ends_in_the_lab() {
 #[test]
 fn a_proposer_in_the_minority_leaves_its_rival_a_majority() {
     let app = home_lab("paxos", "→ x [in the minority]");
-    assert_eq!(lab(&app).facts.connected_to(node(5)).to_string(), "n1,n2,n5");
+    assert_eq!(lab(&app).run.facts().connected_to(node(5)).to_string(), "n1,n2,n5");
 }
 
 #[test]
 fn break_a_rule_keeps_its_other_protocol_after_a_story() {
     let mut app = home_lab("raft", "b tab");
-    assert_eq!(lab(&app).facts.profile.name, "raft");
+    assert_eq!(lab(&app).run.facts().profile.name, "raft");
     synod::tui::lab::update::open_to_break_a_rule(&mut app, "raft");
     press(&mut app, "g b tab");
-    assert_eq!(lab(&app).facts.profile.name, "paxos");
+    assert_eq!(lab(&app).run.facts().profile.name, "paxos");
 }
 
 #[test]

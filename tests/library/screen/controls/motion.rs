@@ -110,7 +110,7 @@ fn the_same_keys_give_the_same_run_and_last_frame_at_any_speed() {
                 }
             }
             app.tick(Duration::from_secs(1));
-            (lab(&app).session.script(), render(&mut app))
+            (lab(&app).run.session().script(), render(&mut app))
         };
 
         let expected = outcome(true, &[0]);

@@ -82,7 +82,7 @@ fn one_click_opens_an_item() {
 fn a_key_in_the_border_of_a_pane_can_be_clicked() {
     let mut app = home_lab("raft", "t");
     click(&mut app, LAPTOP, "d drop");
-    assert!(lab(&app).session.script().contains("drop "));
+    assert!(lab(&app).run.session().script().contains("drop "));
 
     press(&mut app, "v");
     click(&mut app, LAPTOP, "esc close");
@@ -163,13 +163,13 @@ fn a_second_click_delivers_only_the_message_that_it_hits() {
         clicked.push(target);
 
         let mut app = start();
-        let step = lab(&app).facts.step;
+        let step = lab(&app).run.facts().step;
         for _ in 0..2 {
             let kind = MouseEventKind::Down(MouseButton::Left);
             update::mouse(&mut app, MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE });
         }
-        if lab(&app).facts.step != step {
-            assert_matches!(target, Target::Message(id) if lab(&app).in_flight(id).is_none(), "{target:?}");
+        if lab(&app).run.facts().step != step {
+            assert_matches!(target, Target::Message(id) if lab(&app).run.in_flight(id).is_none(), "{target:?}");
             deliveries += 1;
         }
     }

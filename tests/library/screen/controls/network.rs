@@ -15,7 +15,7 @@ use synod::tui::lab::overlay::Overlay;
 
 /// Checks that no message escaped a slow or lossy link. Returns the number of slow ones that arrived.
 fn check_deliveries(app: &App, context: &str) -> usize {
-    let history = lab(app).session.history();
+    let history = lab(app).run.session().history();
     let mut cluster = history.initial_cluster();
     let mut slow_arrivals = 0;
 
@@ -46,7 +46,7 @@ fn a_slow_link_makes_a_follower_time_out_and_depose_the_leader() {
     assert!(narrow_screen(&mut app).contains("n2 starts an election"), "{}", narrow_screen(&mut app));
     assert!(narrow_screen(&mut app).contains("The timer ran out first: the next slow message is still"));
     press(&mut app, "→");
-    assert_eq!(lab(&app).facts.leaders().count(), 0);
+    assert_eq!(lab(&app).run.facts().leaders().count(), 0);
 }
 
 #[test]
@@ -92,7 +92,7 @@ fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
 
 #[test]
 fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
-    let faults = |app: &App| (is_cut(app), lab(app).facts.slow_links.len(), lab(app).loss());
+    let faults = |app: &App| (is_cut(app), lab(app).run.facts().slow_links.len(), lab(app).run.loss());
     for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(
             entry.profile.name,
@@ -157,7 +157,7 @@ fn two_keys_put_the_driver_in_the_minority_and_two_more_heal() {
         let first = labels(&app).remove(0);
         assert_eq!(first, format!("{label} in the minority"));
         press(&mut app, "enter");
-        let facts = &lab(&app).facts;
+        let facts = lab(&app).run.facts();
         let sides: Vec<NodeSet> = facts.config.node_ids().map(|node| facts.connected_to(node)).collect();
         assert!(sides[0].len() == 2 && sides.iter().any(|side| side.len() == 3), "{protocol}: {sides:?}");
         assert!(app.screens.overlay().is_none());
@@ -169,7 +169,10 @@ fn two_keys_put_the_driver_in_the_minority_and_two_more_heal() {
 #[test]
 fn the_second_item_puts_the_leader_in_the_majority() {
     let app = home_lab("raft", "<elect-leader> x 2");
-    assert_eq!(lab(&app).facts.connected_to(lab(&app).facts.newest_leader().unwrap().id).len(), 3);
+    assert_eq!(
+        lab(&app).run.facts().connected_to(lab(&app).run.facts().newest_leader().unwrap().id).len(),
+        3
+    );
 }
 
 #[test]
@@ -182,7 +185,7 @@ fn the_letters_of_the_matrix_work_in_the_network_menu() {
         ("x [in the minority] x a esc", "heal"),
     ] {
         let app = home_lab("raft", keys);
-        assert_eq!(lab(&app).session.script().lines().last(), Some(command));
+        assert_eq!(lab(&app).run.session().script().lines().last(), Some(command));
         assert!(app.screens.overlay().is_none());
     }
 }
@@ -199,7 +202,8 @@ fn the_ready_made_partitions_keep_neighbors_together() {
             "2 k 3 x [in the minority]",
         ] {
             let app = home_lab("raft", &format!("`:cluster nodes={nodes}` enter {keys}"));
-            let is_border = |number: &u8| lab(&app).facts.is_cut(node(*number), node(number % nodes + 1));
+            let is_border =
+                |number: &u8| lab(&app).run.facts().is_cut(node(*number), node(number % nodes + 1));
             assert_eq!((1..=nodes).filter(is_border).count(), 2, "{nodes} nodes, {keys}");
         }
     }
@@ -209,7 +213,7 @@ fn the_ready_made_partitions_keep_neighbors_together() {
 fn one_ready_made_partition_separates_the_proposers_and_the_other_needs_one_wall() {
     for (item, walls_after) in [("in the minority", vec![2, 4]), ("in the majority", vec![1])] {
         let app = home_lab("paxos", &format!("→ x [{item}]"));
-        let is_wall = |number: &u8| lab(&app).facts.is_cut(node(*number), node(number + 1));
+        let is_wall = |number: &u8| lab(&app).run.facts().is_cut(node(*number), node(number + 1));
         assert_eq!((1..5).filter(is_wall).collect::<Vec<_>>(), walls_after, "{item}");
     }
 }
@@ -241,9 +245,10 @@ fn space_loses_the_messages_that_the_user_did_not_pick() {
     let lines = ["timeout n1", "settle", "loss 100%", "write n1 x=1"];
     let mut app = harness::app(harness::session("raft", &[], &lines), Default::default());
     press(&mut app, "↓ space*4");
-    let copies = harness::lab(&app).facts.nodes.iter().filter(|node| node.log().unwrap().last_index() == 1);
+    let copies =
+        harness::lab(&app).run.facts().nodes.iter().filter(|node| node.log().unwrap().last_index() == 1);
     assert_eq!(copies.count(), 2, "only the selected message arrives");
-    assert!(!harness::lab(&app).facts.nodes[0].knows_committed(1));
+    assert!(!harness::lab(&app).run.facts().nodes[0].knows_committed(1));
 }
 
 #[test]
@@ -253,13 +258,13 @@ fn a_reopened_run_explains_the_loss_at_which_it_was_left() {
     for _ in 0..4 {
         press(&mut app, "→");
         let open = harness::lab(&app);
-        let (saved, _) = synod::session::Session::from_script(&open.session.script()).unwrap();
+        let (saved, _) = synod::session::Session::from_script(&open.run.session().script()).unwrap();
         let mut reopened = synod::tui::lab::Lab::new(saved, Default::default());
         reopened.explain_last_phase();
 
         // A file does not say which heartbeats its user saw in flight.
         let words = |lab: &synod::tui::lab::Lab| {
-            let mut texts = lab.explanation_texts();
+            let mut texts = lab.run.explanation_texts();
             texts.retain(|text| !text.key.starts_with("undrawn."));
             texts
         };
@@ -270,10 +275,10 @@ fn a_reopened_run_explains_the_loss_at_which_it_was_left() {
 #[test]
 fn one_group_in_a_whole_network_adds_no_step() {
     let mut app = home_lab("raft", "x [Choose groups] enter");
-    assert_eq!(lab(&app).facts.step, 0);
+    assert_eq!(lab(&app).run.facts().step, 0);
 
     press(&mut app, "1 enter");
-    assert_eq!(lab(&app).facts.step, 1);
+    assert_eq!(lab(&app).run.facts().step, 1);
 }
 
 #[test]
@@ -285,7 +290,7 @@ fn a_ready_made_partition_leaves_a_running_majority_if_enough_nodes_are_up() {
         let driver = node(if protocol == "raft" { 1 } else { 4 });
         for (item, has_driver) in [("in the minority", false), ("in the majority", true)] {
             press(&mut app, &format!("x [{item}]"));
-            let facts = &lab(&app).facts;
+            let facts = lab(&app).run.facts();
             let is_majority =
                 |side: &NodeSet| side.intersection(options::acceptors(facts)).len() >= facts.config.quorum();
             let running = facts.nodes.iter().filter(|node| node.up);

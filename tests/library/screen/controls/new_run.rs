@@ -16,10 +16,10 @@ fn two_keys_start_over() {
         let fresh = home_lab(entry.profile.name, "");
         let app = home_lab(entry.profile.name, "→*3 N enter");
         assert!(
-            lab(&app).session.history().is_empty()
-                && lab(&app).session.setup() == lab(&fresh).session.setup()
+            lab(&app).run.session().history().is_empty()
+                && lab(&app).run.session().setup() == lab(&fresh).run.session().setup()
         );
-        assert_eq!(lab(&app).session.other_runs().count(), 1, "the old run is kept");
+        assert_eq!(lab(&app).run.session().other_runs().count(), 1, "the old run is kept");
     }
 }
 
@@ -31,7 +31,7 @@ fn the_four_classic_situations_take_two_keys_in_every_lab() {
             let digit = item_key(&app, label).unwrap();
             app.key(digit);
             assert!(
-                lab(&app).introduction().is_some() && lab(&app).session.history().has_future(),
+                lab(&app).run.introduction().is_some() && lab(&app).run.session().history().has_future(),
                 "{label}"
             );
         }
@@ -53,11 +53,15 @@ fn every_situation_shows_what_its_script_expects_and_ends_with_a_conclusion() {
             let label = app.catalog().get(key.trim_end_matches("-separate")).split(" (").next().unwrap();
             press(&mut app, &format!("[{label}]"));
         }
-        while lab(&app).session.history().has_future() {
+        while lab(&app).run.session().history().has_future() {
             press(&mut app, "→");
         }
-        assert_eq!(lab(&app).session.cluster().fingerprint(), expected.cluster().fingerprint(), "{key}");
-        assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, format!("{key}-end"));
+        assert_eq!(
+            lab(&app).run.session().cluster().fingerprint(),
+            expected.cluster().fingerprint(),
+            "{key}"
+        );
+        assert_eq!(lab(&app).hint.as_ref().unwrap().key, format!("{key}-end"));
     }
 }
 
@@ -68,9 +72,9 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
     // The second time, nothing is recorded.
     for is_live in [false, true] {
         if is_live {
-            let start = lab(&app).phases.situation.as_ref().unwrap().start;
+            let start = lab(&app).run.phases.situation.as_ref().unwrap().start;
             press(&mut app, &format!("`:goto {start}` enter `:branch live` enter"));
-            assert!(!lab(&app).session.history().has_future());
+            assert!(!lab(&app).run.session().history().has_future());
         }
         for expected_text in [
             "n3 rejects n1's AppendEntries",
@@ -92,7 +96,7 @@ fn the_list_of_protocols_opens_at_the_one_that_was_named() {
         let mut app = home_lab(entry.profile.name, "N");
         let label = labels(&app).remove(item_index(&app, "another protocol"));
         press(&mut app, "[another protocol] enter");
-        let opened = lab(&app).facts.profile.name;
+        let opened = lab(&app).run.facts().profile.name;
         assert_ne!(opened, entry.profile.name);
         assert!(label.contains(app.catalog().get(&format!("protocol.{opened}"))), "{label}: {opened}");
     }
@@ -104,12 +108,12 @@ fn a_new_run_can_have_any_size() {
         let mut app = home_lab(entry.profile.name, "");
         for nodes in sample([1, 9, 2, 3, 4, 5, 6, 7, 8], 3) {
             press(&mut app, &format!("N [number of nodes] [{nodes} node] → →"));
-            let facts = &lab(&app).facts;
+            let facts = lab(&app).run.facts();
             assert_eq!((facts.profile.name, facts.nodes.len()), (entry.profile.name, nodes));
             assert!(facts.step > 0);
         }
         tap(&mut app, &["new-run", "[number of nodes]", "[7 nodes]"]);
-        assert_eq!(lab(&app).facts.nodes.len(), 7);
+        assert_eq!(lab(&app).run.facts().nodes.len(), 7);
     }
 }
 
@@ -121,7 +125,7 @@ fn the_situations_of_this_protocol_come_first() {
         situations.retain(|label| !label.starts_with("Raft beside") && label != "Options…");
         assert!(situations.is_sorted_by_key(|label| label.contains("switches to")), "{situations:?}");
         press(&mut app, "5");
-        assert_eq!(lab(&app).facts.profile.name, entry.profile.name);
+        assert_eq!(lab(&app).run.facts().profile.name, entry.profile.name);
     }
     assert!(labels(&home_lab("raft", "N"))[7].starts_with("Figure 7"));
 }
@@ -130,7 +134,7 @@ fn the_situations_of_this_protocol_come_first() {
 fn starting_over_leaves_an_older_format_behind() {
     let mut state = open("lab=cluster raft nodes=3 format=3\nfire n1 election", Language::En);
     tap(&mut state, &["new-run", "[Start over]"]);
-    let script = state.screens.lab().unwrap().session.script();
+    let script = state.screens.lab().unwrap().run.session().script();
     assert!(
         script.starts_with("cluster raft") && !script.lines().last().unwrap().contains("format=3"),
         "{script}"
@@ -163,10 +167,10 @@ fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
         [("raft", "N [Split vote]"), ("raft", "N [Figure 8]"), ("passive", "N [Split brain]")].thin(3)
     {
         let (mut app, mut fired) = (home_lab(protocol, keys), 0);
-        while lab(&app).session.history().has_future() {
-            let before = lab(&app).facts.clone();
+        while lab(&app).run.session().history().has_future() {
+            let before = lab(&app).run.facts().clone();
             press(&mut app, "space");
-            let step = lab(&app).session.history().last_step().unwrap();
+            let step = lab(&app).run.session().history().last_step().unwrap();
             if let Event::Timeout(node, timer, _) = step.event {
                 let due = before.node(node).unwrap().timers.iter().find(|(it, _)| it.name == timer.name);
                 assert_eq!(due.unwrap().1, step.time, "{protocol} {keys}: {}", step.event);
@@ -180,11 +184,11 @@ fn in_a_situation_that_shows_timers_they_fire_when_they_expire() {
 #[test]
 fn a_situation_may_have_more_nodes_than_the_run_that_it_is_compared_with() {
     let mut app = home_lab("raft", "");
-    let smaller = synod::session::OtherRun::Cluster(Box::new(lab(&app).session.setup().clone()));
+    let smaller = synod::session::OtherRun::Cluster(Box::new(lab(&app).run.session().setup().clone()));
     app.screens.lab_mut().unwrap().compare(Some(smaller));
 
     press(&mut app, "N [Figure 7]");
-    assert_eq!(lab(&app).facts.nodes.len(), 7);
+    assert_eq!(lab(&app).run.facts().nodes.len(), 7);
 }
 
 #[test]

@@ -55,7 +55,10 @@ fn the_palette_finds_questions_situations_and_lessons_before_bugs() {
     for query in ["no leader", "leader", "vote", "commit", "forget", "log", "term", "majority"] {
         let (mut app, first) = first_found("raft", "<elect-leader>", query);
         press(&mut app, "enter");
-        assert!(app.screens.lab().is_none_or(|lab| lab.facts.injected_bugs.is_empty()), "{query}: {first}");
+        assert!(
+            app.screens.lab().is_none_or(|lab| lab.run.facts().injected_bugs.is_empty()),
+            "{query}: {first}"
+        );
     }
 
     let (mut app, _) = first_found("raft", "<elect-leader>", "why do any two majorities overlap");
@@ -96,7 +99,7 @@ fn every_option_is_offered_with_its_description() {
     let mut app = home_lab("raft", "N [Options]");
     assert_shows(&mut app, "Sets whether a new leader");
     press(&mut app, "[prevote=on] N [Options] [batch=] `2` enter");
-    assert!(lab(&app).session.setup().cluster_command().ends_with("option=batch=2 option=prevote=on"));
+    assert!(lab(&app).run.session().setup().cluster_command().ends_with("option=batch=2 option=prevote=on"));
 }
 
 #[test]

@@ -24,14 +24,14 @@ fn notice(app: &App) -> String {
 
 /// Presses `→` at the end of a branch, and checks the phase that it played.
 fn check_phase(app: &mut App, context: &str) {
-    let from = lab(app).cache.moment;
+    let from = lab(app).run.cache().moment;
     press(app, "→");
-    let (to, moments) = (lab(app).cache.moment, lab(app).session.history().len());
+    let (to, moments) = (lab(app).run.cache().moment, lab(app).run.session().history().len());
     assert!(to != from || lab(app).notice.is_some(), "{context}: nothing happened, and nothing says why");
     if to == from {
         return;
     }
-    let steps = &lab(app).phases.played[&to].steps;
+    let steps = &lab(app).run.phases.played[&to].steps;
     let arrived: Vec<_> = steps.iter().filter_map(|step| step.message.clone()).collect();
     if let Some(first) = arrived.first() {
         // Its own replies arrive only if they are the last messages, and lead to nothing.
@@ -46,12 +46,13 @@ fn check_phase(app: &mut App, context: &str) {
             });
             let is_idle = is_unchanged && step.sent.is_empty() && step.acknowledged.is_empty();
             assert!(
-                is_idle && lab(app).facts.messages.is_empty(),
+                is_idle && lab(app).run.facts().messages.is_empty(),
                 "{context}: a phase delivered its own message"
             );
         }
         let mut left = lab(app)
-            .facts
+            .run
+            .facts()
             .messages
             .iter()
             .filter(|it| !it.held && it.message.sent_in_step() < steps[0].number);
@@ -71,10 +72,10 @@ fn check_phase(app: &mut App, context: &str) {
         assert!(!["names", "-all", "phase.", "{{"].iter().any(|raw| text.contains(raw)), "{context}: {text}");
     }
     back_one_phase(app);
-    assert_eq!(lab(app).cache.moment, from, "{context}");
+    assert_eq!(lab(app).run.cache().moment, from, "{context}");
     press(app, "→");
-    assert_eq!(lab(app).cache.moment, to, "{context}: the replay stopped elsewhere");
-    assert_eq!(lab(app).session.history().len(), moments, "{context}: the replay changed the past");
+    assert_eq!(lab(app).run.cache().moment, to, "{context}: the replay stopped elsewhere");
+    assert_eq!(lab(app).run.session().history().len(), moments, "{context}: the replay changed the past");
 }
 
 #[test]
@@ -91,9 +92,9 @@ fn a_phase_delivers_its_stragglers_but_not_its_replies_and_replays_the_same() {
                 context += &format!(" {keys} →");
                 check_phase(&mut app, &format!("{context:?}"));
             }
-            let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
+            let (saved, stop) = Session::from_script(&lab(&app).run.session().script()).unwrap();
             assert!(stop.is_none(), "{context:?}: {stop:?}");
-            assert_eq!(saved.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
+            assert_eq!(saved.cluster().fingerprint(), lab(&app).run.session().cluster().fingerprint());
         }
     }
 }
@@ -102,8 +103,8 @@ fn a_phase_delivers_its_stragglers_but_not_its_replies_and_replays_the_same() {
 fn going_back_finds_the_phases_of_a_run_that_was_typed() {
     let mut app = five_node_lab("paxos", "`:request n1 X` enter `:settle` enter");
     let mut steps = Vec::new();
-    while lab(&app).facts.step > 0 {
-        steps.push(lab(&app).facts.step);
+    while lab(&app).run.facts().step > 0 {
+        steps.push(lab(&app).run.facts().step);
         back_one_phase(&mut app);
     }
     assert_eq!(steps, [25, 21, 16, 11, 6, 1]);
@@ -148,16 +149,16 @@ fn a_round_that_advances_is_never_called_stalled() {
 #[test]
 fn heartbeats_are_skipped_until_a_follower_times_out() {
     let app = home_lab("raft", "<elect-leader> k →");
-    let event = &lab(&app).session.history().last_step().unwrap().event;
+    let event = &lab(&app).run.session().history().last_step().unwrap().event;
     assert_matches!(event, Event::Timeout(_, timer, _) if timer.name == "election", "{event}");
 }
 
 #[test]
 fn a_finished_run_stays_as_it_is() {
     let mut app = five_node_lab("paxos", "<decide-value>");
-    let steps = lab(&app).facts.step;
+    let steps = lab(&app).run.facts().step;
     press(&mut app, "→");
-    assert_eq!((lab(&app).facts.step, app.wake_in()), (steps, None));
+    assert_eq!((lab(&app).run.facts().step, app.wake_in()), (steps, None));
     assert!(screen(&mut app, (80, 24)).contains("Press N to start over"));
 }
 
@@ -185,10 +186,10 @@ fn a_round_that_nobody_waits_for_is_not_called_stalled() {
 #[test]
 fn a_refused_command_leaves_the_explanation_as_it_is() {
     let mut app = home_lab("paxos", "→ →");
-    let before = lab(&app).explanation_texts();
+    let before = lab(&app).run.explanation_texts();
     press(&mut app, "`:wipe n3` enter");
     assert!(lab(&app).notice.is_some());
-    assert_eq!(lab(&app).explanation_texts(), before);
+    assert_eq!(lab(&app).run.explanation_texts(), before);
 }
 
 #[test]
@@ -227,7 +228,12 @@ fn a_write_is_answered_within_four_phases_whatever_is_in_flight() {
     for steps in sample(0..24, 6).thin(2) {
         let mut app = home_lab("raft", &format!("<elect-leader> space*{steps} c enter"));
         let is_waiting = |app: &App| {
-            lab(app).facts.clients.newest_first().any(|(_, it)| matches!(it.status, RequestStatus::Pending))
+            lab(app)
+                .run
+                .facts()
+                .clients
+                .newest_first()
+                .any(|(_, it)| matches!(it.status, RequestStatus::Pending))
         };
         let mut presses = 0;
         while is_waiting(&app) && presses <= 4 {
@@ -265,10 +271,15 @@ fn the_phase_key_sends_only_the_request_that_opens_a_run() {
     for entry in PROTOCOLS {
         let mut app = home_lab(entry.profile.name, "→*12");
         let opens_itself = entry.profile.name == "raft";
-        let requests = |app: &App| lab(app).facts.clients.newest_first().count();
+        let requests = |app: &App| lab(app).run.facts().clients.newest_first().count();
         assert_eq!(requests(&app), usize::from(!opens_itself), "{}", entry.profile.name);
-        let beats =
-            lab(&app).facts.nodes.iter().flat_map(|node| &node.timers).any(|(timer, _)| timer.is_heartbeat);
+        let beats = lab(&app)
+            .run
+            .facts()
+            .nodes
+            .iter()
+            .flat_map(|node| &node.timers)
+            .any(|(timer, _)| timer.is_heartbeat);
         assert_shows(&mut app, if beats { "Only heartbeats remain." } else { "Nothing more will happen" });
         if entry.profile.name != "paxos" {
             assert_shows(&mut app, "Press c to send n1 a request.");

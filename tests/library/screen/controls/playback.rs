@@ -13,7 +13,7 @@ fn plus_and_minus_change_the_speed_of_play() {
         for _ in 0..40 {
             app.tick(std::time::Duration::from_millis(100));
         }
-        lab(&app).facts.step - 1
+        lab(&app).run.facts().step - 1
     };
     assert_eq!(
         ["", "+", "+ +", "-", "+ -", "-*9", "-*9 +", "+ N [Start over]"].map(steps),
@@ -23,7 +23,8 @@ fn plus_and_minus_change_the_speed_of_play() {
 
 fn confirmed(app: &App) -> usize {
     lab(app)
-        .facts
+        .run
+        .facts()
         .clients
         .newest_first()
         .filter(|(_, request)| matches!(request.status, RequestStatus::Acknowledged(_)))
@@ -56,7 +57,7 @@ fn the_logs_move_while_nodes_are_killed_restarted_and_cut_off() {
             pass_quarters(&mut app, 70);
             assert!(confirmed(&app) > before, "{protocol} after {keys:?}");
         }
-        assert!(lab(&app).facts.safety.violations.is_empty());
+        assert!(lab(&app).run.facts().safety.violations.is_empty());
     }
 }
 
@@ -66,12 +67,14 @@ fn automatic_writes_can_be_turned_off_and_never_enter_a_replay() {
     app.perform("writes");
     press(&mut app, "p");
     pass_quarters(&mut app, 30);
-    assert!(lab(&app).facts.clients.is_empty());
+    assert!(lab(&app).run.facts().clients.is_empty());
 
     app.perform("writes");
     press(&mut app, "`:back 20` enter");
     assert!(!lab(&app).clock.playing, "going back pauses");
     press(&mut app, "p");
     pass_quarters(&mut app, 30);
-    assert!(!lab(&app).facts.clients.is_empty() && lab(&app).session.history().branches().len() == 1);
+    assert!(
+        !lab(&app).run.facts().clients.is_empty() && lab(&app).run.session().history().branches().len() == 1
+    );
 }

@@ -19,25 +19,29 @@ const NO_SERVER: &str = "→*4 c enter k";
 #[test]
 fn one_enter_after_a_refused_request_keeps_the_reason_and_the_run() {
     let mut app = home_lab("raft", &format!("{NO_SERVER} c"));
-    let (step, refusal) = (lab(&app).facts.step, narrow_screen(&mut app));
+    let (step, refusal) = (lab(&app).run.facts().step, narrow_screen(&mut app));
     assert!(refusal.contains("no other node would take a request"), "{refusal}");
 
     press(&mut app, "enter");
     assert_eq!(narrow_screen(&mut app), refusal);
     press(&mut app, "enter");
-    assert_eq!(lab(&app).facts.step, step + 1);
+    assert_eq!(lab(&app).run.facts().step, step + 1);
 }
 
 #[test]
 fn enter_delivers_after_any_other_input() {
-    let step = lab(&home_lab("raft", NO_SERVER)).facts.step;
+    let step = lab(&home_lab("raft", NO_SERVER)).run.facts().step;
     for keys in ["c 2 enter", "c ↓ enter", "c z enter", "z enter", "t enter", "c space"].thin(3) {
-        assert_eq!(lab(&home_lab("raft", &format!("{NO_SERVER} {keys}"))).facts.step, step + 1, "{keys}");
+        assert_eq!(
+            lab(&home_lab("raft", &format!("{NO_SERVER} {keys}"))).run.facts().step,
+            step + 1,
+            "{keys}"
+        );
     }
 
     let mut app = home_lab("raft", &format!("{NO_SERVER} c"));
     update::perform(&mut app, UiCommand::Press(KeyCode::Enter));
-    assert_eq!(lab(&app).facts.step, step + 1, "a button is pressed on purpose");
+    assert_eq!(lab(&app).run.facts().step, step + 1, "a button is pressed on purpose");
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn a_request_goes_to_the_leader_unless_the_user_insists() {
 
     let mut state = open("lab=cluster raft nodes=3\nfire n1 election\nsettle", Language::En);
     tap(&mut state, &["node-2", "request", "other-node", "next"]);
-    assert!(state.screens.lab().unwrap().session.script().ends_with("request n2 x=1\n"));
+    assert!(state.screens.lab().unwrap().run.session().script().ends_with("request n2 x=1\n"));
 }
 
 #[test]

@@ -32,7 +32,7 @@ fn assert_replays(app: &mut App, typed: &str) {
     let script = std::fs::read_to_string(file).unwrap();
     let (opened, stop) = Session::from_script(&script).unwrap();
     assert!(stop.is_none(), "{typed:?}: {}\n{script}", stop.unwrap());
-    let session = &lab(app).session;
+    let session = lab(app).run.session();
     assert_eq!(opened.cluster().fingerprint(), session.cluster().fingerprint(), "{typed:?}\n{script}");
     assert_eq!(opened.history().cursor(), session.history().cursor(), "{typed:?}\n{script}");
     assert_eq!(opened.history().branch().name, session.history().branch().name, "{typed:?}\n{script}");
@@ -135,13 +135,13 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
     let mut app =
         home_lab("raft", "<elect-leader> k ← c enter N [number of nodes] [3 nodes] → `:switch run-1` enter");
     press(&mut app, &format!("`:save {file}` enter"));
-    let saved = lab(&app).session.script();
-    let state = |app: &App| lab(app).session.cluster().fingerprint();
+    let saved = lab(&app).run.session().script();
+    let state = |app: &App| lab(app).run.session().cluster().fingerprint();
 
     let mut blank = home_lab("paxos", &format!("`:load {file}` enter"));
-    assert_eq!(lab(&blank).session.script(), saved);
+    assert_eq!(lab(&blank).run.session().script(), saved);
     press(&mut blank, "B");
-    assert_eq!(lab(&blank).branch(), "main");
+    assert_eq!(lab(&blank).run.branch(), "main");
 
     let mut busy = home_lab("paxos", "→ →");
     let left = state(&busy);
@@ -154,7 +154,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
 
     let mut home = App(new_state(Language::En, Settings::default()));
     press(&mut home, &format!("`:open {file}` enter"));
-    assert_eq!(lab(&home).session.script(), saved);
+    assert_eq!(lab(&home).run.session().script(), saved);
 
     std::fs::write(path("broken"), "cluster raft\ncrash n9\n").unwrap();
     for (file, answer) in [
@@ -166,7 +166,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
         press(&mut app, &format!("`:open {file}` enter"));
         let shown = without_quotes(&mut app);
         assert!(shown.contains(&answer), "{shown}");
-        assert_eq!(lab(&app).session.script(), saved);
+        assert_eq!(lab(&app).run.session().script(), saved);
     }
 }
 

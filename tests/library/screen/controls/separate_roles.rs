@@ -23,7 +23,7 @@ fn new_runs_keep_the_roles_apart_until_the_other_form_is_chosen() {
         ("N [Options] [both roles] N [Options] [separate proposers]", 5, 2),
         ("N [Switch to] [Raft] N [Switch to] [Paxos]", 5, 2),
     ] {
-        let config = lab(&home_lab("paxos", keys)).facts.config;
+        let config = lab(&home_lab("paxos", keys)).run.facts().config;
         assert_eq!((config.nodes, config.quorum()), (nodes, quorum), "{keys}");
     }
 }

@@ -63,16 +63,16 @@ fn state(session: &Session) -> String {
 
 /// The state, and where in the session it is.
 fn place(app: &App) -> (String, String) {
-    (state(&lab(app).session), lab(app).branch())
+    (state(lab(app).run.session()), lab(app).run.branch())
 }
 
 /// Checks that `u` has returned to a place. After an intervention, a newer branch without it takes the old one's place.
 fn assert_returned(app: &App, (expected_state, branch): &(String, String), context: &str) {
-    assert_eq!(&state(&lab(app).session), expected_state, "{context:?}");
-    let history = lab(app).session.history();
+    assert_eq!(&state(lab(app).run.session()), expected_state, "{context:?}");
+    let history = lab(app).run.session().history();
     let earlier = history.branches().iter().position(|known| known.name == *branch).unwrap();
     let has_replaced_it = history.branch_index() > earlier
-        && history.depth(history.fork_point(earlier, history.branch_index())) >= lab(app).facts.step;
+        && history.depth(history.fork_point(earlier, history.branch_index())) >= lab(app).run.facts().step;
     assert!(history.branch_index() == earlier || has_replaced_it, "{context:?}");
 }
 
@@ -115,18 +115,18 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
                 }
 
                 let keys = random.one_of(&ACTIONS);
-                let (before, run) = (place(&app), lab(&app).session.run_name());
+                let (before, run) = (place(&app), lab(&app).run.session().run_name());
                 context += &format!(" {keys}");
                 act(&mut app, keys);
-                if place(&app) != before || lab(&app).session.run_name() != run {
+                if place(&app) != before || lab(&app).run.session().run_name() != run {
                     earlier.push(before);
                 }
             }
 
             // A new run replaces the recorded one only with its first step.
             act(&mut app, "`:loss 10%` enter");
-            let expected = state(&lab(&app).session);
-            let (saved, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
+            let expected = state(lab(&app).run.session());
+            let (saved, stop) = Session::from_script(&lab(&app).run.session().script()).unwrap();
             assert!(stop.is_none(), "{context:?}: {stop:?}");
             assert_eq!(state(&saved), expected, "{context:?}");
 
@@ -140,7 +140,7 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
 #[test]
 fn every_kind_of_key_is_undone_with_its_headline() {
     let mut app = home_lab("raft", "<elect-leader> c enter");
-    let before = (place(&app), lab(&app).explanation_texts());
+    let before = (place(&app), lab(&app).run.explanation_texts());
     for keys in [
         "→",
         "←",
@@ -159,11 +159,11 @@ fn every_kind_of_key_is_undone_with_its_headline() {
         assert_ne!(place(&app).0, before.0.0, "{keys:?}");
         press(&mut app, "2 u 1");
         assert_returned(&app, &before.0, keys);
-        assert_eq!(lab(&app).explanation_texts(), before.1, "{keys:?}");
+        assert_eq!(lab(&app).run.explanation_texts(), before.1, "{keys:?}");
     }
 
     press(&mut app, "u*5");
-    assert_eq!(lab(&app).facts.step, 0);
+    assert_eq!(lab(&app).run.facts().step, 0);
     assert!(narrow_screen(&mut app).contains("There is nothing to undo."));
 }
 
@@ -172,18 +172,22 @@ fn an_undone_kill_is_not_replayed() {
     for keys in ["k u → →", "k u space space", "k u u →*3", "k u n", "k u p"].thin(3) {
         let mut app = five_node_lab("paxos", "→ →");
         act(&mut app, keys);
-        assert!(lab(&app).facts.step > 6 && lab(&app).facts.down().is_empty(), "{keys:?}");
+        assert!(lab(&app).run.facts().step > 6 && lab(&app).run.facts().down().is_empty(), "{keys:?}");
         press(&mut app, "B");
-        assert_eq!(lab(&app).facts.down().len(), 1, "{keys:?}: the kill is kept");
+        assert_eq!(lab(&app).run.facts().down().len(), 1, "{keys:?}: the kill is kept");
     }
-    assert_eq!(lab(&five_node_lab("paxos", "→ → k ← →")).facts.down().len(), 1, "after ←, it is replayed");
+    assert_eq!(
+        lab(&five_node_lab("paxos", "→ → k ← →")).run.facts().down().len(),
+        1,
+        "after ←, it is replayed"
+    );
 }
 
 #[test]
 fn an_undone_phase_is_played_again_without_a_branch() {
     assert_eq!(
-        lab(&home_lab("raft", "<elect-leader> u u → →")).session.script(),
-        lab(&home_lab("raft", "<elect-leader>")).session.script()
+        lab(&home_lab("raft", "<elect-leader> u u → →")).run.session().script(),
+        lab(&home_lab("raft", "<elect-leader>")).run.session().script()
     );
 }
 
@@ -248,8 +252,8 @@ fn the_notice_says_what_was_undone() {
 #[test]
 fn a_saved_run_keeps_its_last_wait_after_a_later_run_was_undone() {
     let app = home_lab("raft", "→ N [Start over] → u u `:run 2ms` enter");
-    let (saved, _) = Session::from_script(&lab(&app).session.script()).unwrap();
-    assert_eq!(saved.now(), lab(&app).session.now());
+    let (saved, _) = Session::from_script(&lab(&app).run.session().script()).unwrap();
+    assert_eq!(saved.now(), lab(&app).run.session().now());
 }
 
 #[test]
@@ -265,7 +269,7 @@ fn a_new_branch_is_named_and_shown_beside_the_one_that_was_left() {
 
     let mut state = open("lab=cluster raft nodes=3\nfire n1 election", Language::En);
     tap(&mut state, &["crash", "more", "back", "skip", "switch"]);
-    assert_eq!(state.screens.lab().unwrap().facts.down().len(), 1);
+    assert_eq!(state.screens.lab().unwrap().run.facts().down().len(), 1);
 }
 
 #[test]
@@ -284,14 +288,14 @@ fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
             if app.screens.overlay().is_some() {
                 press(&mut app, "esc");
             }
-            let (session, _) = Session::from_script(&lab(&app).session.script()).unwrap();
+            let (session, _) = Session::from_script(&lab(&app).run.session().script()).unwrap();
             let mut opened = Lab::new(session, Default::default());
             // A run opens at its latest news, whereas going back tells of the step itself.
             for line in ["loss 1%", "back 1"] {
                 opened.run_text(line.into(), app.catalog());
             }
-            assert_eq!(lab(&app).cache.overview.table, opened.cache.overview.table);
-            assert_eq!(lab(&app).cache.diagram, opened.cache.diagram);
+            assert_eq!(lab(&app).run.cache().overview.table, opened.run.cache().overview.table);
+            assert_eq!(lab(&app).run.cache().diagram, opened.run.cache().diagram);
         }
     }
 }
@@ -300,12 +304,12 @@ fn a_step_forward_shows_the_same_as_a_jump_to_that_step() {
 fn a_reopened_run_continues_as_the_open_one() {
     for keys in ["k u", "k u u", "c enter → k u*3", "x [in the minority] u", "k ←", "← k u"].thin(3) {
         let mut open = home_lab("raft", &format!("<elect-leader> → {keys}"));
-        let (saved, _) = Session::from_script(&lab(&open).session.script()).unwrap();
+        let (saved, _) = Session::from_script(&lab(&open).run.session().script()).unwrap();
         let mut reopened = crate::screen::harness::app(saved, Language::En);
 
         press(&mut open, "→*3");
         press(&mut reopened, "→*3");
         assert_eq!(place(&reopened), place(&open), "{keys}");
-        assert_eq!(lab(&open).facts.down().is_empty(), keys != "k ←", "{keys}");
+        assert_eq!(lab(&open).run.facts().down().is_empty(), keys != "k ←", "{keys}");
     }
 }

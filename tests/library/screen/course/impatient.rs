@@ -37,7 +37,7 @@ fn is_all_ticked(state: &State) -> bool {
 #[track_caller]
 fn loses(state: &mut State, keys: &str) -> bool {
     let seen = after(state, keys);
-    let stage = state.screens.lab().and_then(|lab| lab.mode.mission()).map(|mission| mission.stage);
+    let stage = state.screens.lab().and_then(|lab| lab.run.mode.mission()).map(|mission| mission.stage);
     let is_lost = seen.contains(LOSS) || stage == Some(Stage::Missed);
 
     assert_eq!(is_all_ticked(state), page(state).is_reached(), "{seen}");
@@ -91,7 +91,8 @@ impl Learner {
         let mut names: Vec<String> = offers.map(String::from).collect();
 
         if let Some(lab) = self.state.screens.lab() {
-            names.extend(lab.mode.mission().unwrap().line.split('`').skip(1).step_by(2).map(String::from));
+            names
+                .extend(lab.run.mode.mission().unwrap().line.split('`').skip(1).step_by(2).map(String::from));
         } else {
             let blocks = page(&self.state).runner.items().into_iter().flat_map(|item| item.blocks);
             let spans = blocks.flat_map(|block| block.spans);

@@ -77,9 +77,9 @@ fn each_broken_rule_plays_its_story_and_returns() {
         assert!(page.contains("b break this rule"), "{page}");
 
         press(&mut app, "b");
-        assert_eq!(Some(lab(&app).story().unwrap().subject.bugs[0].name), bug.as_str());
+        assert_eq!(Some(lab(&app).run.story().unwrap().subject.bugs[0].name), bug.as_str());
         pass_quarters(&mut app, 100);
-        assert!(lab(&app).facts.step > 0, "{id}");
+        assert!(lab(&app).run.facts().step > 0, "{id}");
         assert_shows(&mut app, "esc ");
         press(&mut app, "esc");
         assert_eq!(screen(&mut app, NARROW), page);
@@ -90,7 +90,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
 fn a_rule_is_broken_by_touch() {
     let mut app = ending("quorum", &[], Language::Zh);
     tap(&mut app, &["break"]);
-    assert!(lab(&app).story().is_some());
+    assert!(lab(&app).run.story().is_some());
     pass_quarters(&mut app, 100);
     tap(&mut app, &["leave"]);
     assert!(panel(&app).items().any(|item| text(item).contains("基础 ○○○●")));
@@ -108,5 +108,5 @@ fn the_lesson_on_a_stable_leader_leads_to_both_protocols_and_back() {
     press(&mut app, "esc");
     assert_eq!(screen(&mut app, NARROW), page);
     tap(&mut app, &["compare"]);
-    assert!(lab(&app).session.twin().is_some());
+    assert!(lab(&app).run.session().twin().is_some());
 }

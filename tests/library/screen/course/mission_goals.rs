@@ -124,7 +124,7 @@ fn a_second_window_that_is_behind_loses_no_goal() {
 
         let mut later = window(folder.path(), is_alone);
         assert_shows(&mut later, "", "Goal 3/4");
-        assert_eq!(lab(&later).session.script(), lab(&ahead).session.script());
+        assert_eq!(lab(&later).run.session().script(), lab(&ahead).run.session().script());
     }
 }
 

@@ -56,7 +56,7 @@ fn has_credit(app: &App, task: &str) -> bool {
 }
 
 fn stage(app: &App) -> Stage {
-    lab(app).mode.mission().unwrap().stage
+    lab(app).run.mode.mission().unwrap().stage
 }
 
 /// Presses `H`, waits for the answer, and returns the catalog key of the offer that the screen then shows in full.
@@ -107,7 +107,10 @@ fn follow_hints(app: &mut App, place: &str) {
         let endings_before = endings(app);
         if offer == JUMP {
             assert!(jumps_by_ending.insert(endings_before), "{place}: a second jump for one ending");
-            abandoned.push((lab(app).session.history().cursor(), format!("{:?}", lab(app).facts.nodes)));
+            abandoned.push((
+                lab(app).run.session().history().cursor(),
+                format!("{:?}", lab(app).run.facts().nodes),
+            ));
         }
         press_without_frames(app, "enter");
         until_quiet(app);
@@ -119,7 +122,7 @@ fn follow_hints(app: &mut App, place: &str) {
 
     for (moment, nodes) in abandoned {
         press_without_frames(app, &format!("`:goto {moment}` enter"));
-        assert_eq!(format!("{:?}", lab(app).facts.nodes), nodes, "{place}: the abandoned run is gone");
+        assert_eq!(format!("{:?}", lab(app).run.facts().nodes), nodes, "{place}: the abandoned run is gone");
     }
 }
 
@@ -127,7 +130,7 @@ fn follow_hints(app: &mut App, place: &str) {
 const REOPEN: &str = "reopen";
 
 fn stray_move(app: &App, random: &mut Rng) -> String {
-    let facts = &lab(app).facts;
+    let facts = lab(app).run.facts();
     let node = random.one_of(&facts.nodes).id.number();
     let used: Vec<String> =
         facts.clients.newest_first().map(|(_, request)| request.command.to_string()).collect();
@@ -137,7 +140,7 @@ fn stray_move(app: &App, random: &mut Rng) -> String {
         3..=5 => format!("{node} {}", random.one_of(&["k", "k", "t", "r", "c enter", "c enter"])),
         6 => format!(
             "`:request n{node} {}` enter",
-            random.pick(&used).unwrap_or_else(|| lab(app).next_value())
+            random.pick(&used).unwrap_or_else(|| lab(app).run.next_value())
         ),
         7 => random.one_of(&["d", "↓ d", "x enter", "x ↓ enter", "H", "H H H"]).into(),
         _ => random.one_of(&["u", "u", "←", "R", "esc space", REOPEN]).into(),
@@ -303,13 +306,13 @@ fn one_undo_takes_back_an_accepted_offer() {
 
     // The last offer reaches an ending, after which `u` would otherwise undo several keys.
     while stage(&app) != Stage::Ended {
-        let before = lab(&app).session.history().cursor();
+        let before = lab(&app).run.session().history().cursor();
         ask_for_offer(&mut app);
         press(&mut app, "enter");
         let has_ended = stage(&app) == Stage::Ended;
 
         press(&mut app, "u");
-        assert_eq!(lab(&app).session.history().cursor(), before);
+        assert_eq!(lab(&app).run.session().history().cursor(), before);
         if has_ended {
             return;
         }
@@ -324,13 +327,13 @@ fn one_undo_takes_back_an_accepted_offer() {
 fn a_jump_keeps_the_run_and_does_not_replay_it() {
     let mut app = open("duel", Language::En);
     press(&mut app, "→*5");
-    let abandoned = lab(&app).session.history().cursor();
+    let abandoned = lab(&app).run.session().history().cursor();
 
     assert_eq!(ask(&mut app), Some(JUMP));
     press(&mut app, "enter");
-    assert!(!lab(&app).session.history().has_future());
+    assert!(!lab(&app).run.session().history().has_future());
     press(&mut app, "B");
-    assert_eq!(lab(&app).session.history().cursor(), abandoned);
+    assert_eq!(lab(&app).run.session().history().cursor(), abandoned);
 }
 
 fn click_on_nothing(app: &mut App) {
@@ -343,13 +346,13 @@ fn click_on_nothing(app: &mut App) {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     let mut app = open("half-accepted", Language::En);
-    let start = lab(&app).facts.step;
+    let start = lab(&app).run.facts().step;
     assert!(screen(&mut app, WIDE).contains("enter deliver"));
 
     assert_shows(&mut app, "H H", "Looking for a way");
     assert!(!screen(&mut app, WIDE).contains("enter"));
     assert_shows(&mut app, "enter", "Please wait");
-    assert_eq!(lab(&app).facts.step, start);
+    assert_eq!(lab(&app).run.facts().step, start);
     until_quiet(&mut app);
     assert_shows(&mut app, "", "enter play it");
     assert!(!screen(&mut app, WIDE).contains("enter deliver"));
@@ -366,7 +369,7 @@ fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     // tmux sends `esc` and a quick `enter` as this key.
     assert_eq!(ask(&mut app), Some(MOVE));
     press(&mut app, "alt-enter");
-    assert!(lab(&app).notice.is_none() && lab(&app).facts.step == start);
+    assert!(lab(&app).notice.is_none() && lab(&app).run.facts().step == start);
 
     assert_shows(&mut app, "d H", "Looking for a way");
     assert_shows(&mut app, "space", "accepts Momo");
@@ -387,7 +390,7 @@ fn an_offer_can_be_tapped_and_clicked() {
     assert_shows(&mut app, "", "Goal 1 reached");
 
     tap(&mut app, &["sequence", "hint", "offer"]);
-    assert_eq!(lab(&app).facts.clients.len(), 1);
+    assert_eq!(lab(&app).run.facts().clients.len(), 1);
 }
 
 #[test]
@@ -488,10 +491,10 @@ fn a_mission_without_a_conclusion_can_be_tried_again_after_a_played_win() {
     };
 
     let mut app = open_window();
-    let start = lab(&app).facts.step;
+    let start = lab(&app).run.facts().step;
     follow_hints(&mut app, "duel");
     press(&mut app, "space space");
 
     let app = open_window();
-    assert_eq!((stage(&app), lab(&app).facts.step), (Stage::Open, start));
+    assert_eq!((stage(&app), lab(&app).run.facts().step), (Stage::Open, start));
 }

@@ -52,7 +52,7 @@ fn each_mission_is_solved_by_keys_in_two_ways() {
         for (keys, language) in solutions(&mission.task).iter().zip(Language::all()) {
             let mut app = open(&mission.task, language);
             assert_shows(&mut app, keys, if language == Language::En { "Solved!" } else { "完成！" });
-            scripts.push(lab(&app).session.script());
+            scripts.push(lab(&app).run.session().script());
 
             press(&mut app, "esc");
             assert_eq!(app.screens.lesson().unwrap().page(), Page::Answer, "{}", mission.task);
@@ -68,7 +68,7 @@ fn holding_space_or_the_arrow_solves_no_mission() {
         for keys in [format!("space*{}", by_tier(25, 300)), format!("→*{}", by_tier(6, 40))] {
             let mut app = open(&mission.task, Language::En);
             press(&mut app, &keys);
-            assert!(lab(&app).mode.mission().is_some() && !is_solved(&app), "{}", mission.task);
+            assert!(lab(&app).run.mode.mission().is_some() && !is_solved(&app), "{}", mission.task);
         }
     }
 }
@@ -76,17 +76,17 @@ fn holding_space_or_the_arrow_solves_no_mission() {
 #[test]
 fn going_back_reopens_a_goal_and_no_key_goes_back_past_the_start() {
     let mut app = open("mid-write", Language::En);
-    let start = lab(&app).facts.step;
+    let start = lab(&app).run.facts().step;
     assert_shows(&mut app, "", "Goal 1/3: Kill n1");
     assert_shows(&mut app, "k", "Goal 1 reached");
 
     for keys in ["u u", "←", "`:goto 0` enter"] {
         assert_shows(&mut app, keys, "The mission starts here.");
-        assert_eq!(lab(&app).facts.step, start);
+        assert_eq!(lab(&app).run.facts().step, start);
     }
     assert_shows(&mut app, "k u space", "Goal 1/3");
     assert_shows(&mut app, "1 k space R", "Goal 1/3");
-    assert_eq!(lab(&app).facts.step, start);
+    assert_eq!(lab(&app).run.facts().step, start);
     assert_shows(&mut app, "L", "目标 1/3");
 }
 
@@ -114,10 +114,10 @@ fn hints_are_about_the_current_goal_and_then_the_page_shows_the_solution() {
 #[test]
 fn the_run_and_its_rules_cannot_be_replaced_and_searches_are_off() {
     let mut app = open("two-names", Language::En);
-    let script = lab(&app).session.script();
+    let script = lab(&app).run.session().script();
     for keys in ["N", "b", "/", "`:fix own-value` enter"] {
         assert_shows(&mut app, keys, "In a mission, you cannot");
-        assert_eq!(lab(&app).session.script(), script);
+        assert_eq!(lab(&app).run.session().script(), script);
     }
 }
 
@@ -230,11 +230,11 @@ fn a_mission_from_the_home_screen_has_its_own_title_resumes_and_ends_with_its_re
     assert_eq!(screen(&mut app, NORMAL).lines().next().unwrap().trim(), "Get two values chosen");
 
     press(&mut app, "space → 4 k 5 c enter → →");
-    let script = lab(&app).session.script();
+    let script = lab(&app).run.session().script();
     press(&mut app, "esc esc");
     assert!(app.is_home());
     assert_shows(&mut app, "enter space", "Goal 3/3");
-    assert_eq!(lab(&app).session.script(), script);
+    assert_eq!(lab(&app).run.session().script(), script);
 
     press(&mut app, "→ → esc");
     assert!(next_caption(&mut app).contains("your own moves"));
@@ -253,7 +253,7 @@ fn the_help_lists_the_keys_of_a_mission() {
 
 #[test]
 fn requests_continue_the_story_of_the_lesson() {
-    assert_eq!(lab(&open("duel", Language::En)).next_value(), "Kiki");
+    assert_eq!(lab(&open("duel", Language::En)).run.next_value(), "Kiki");
 
     let mut app = open("both-sides", Language::En);
     assert_shows(&mut app, "c", "balance+=20");
@@ -269,7 +269,7 @@ fn the_prompt_says_why_a_request_will_be_rejected() {
 #[track_caller]
 fn assert_selection_is_pending(app: &App) {
     let lab = lab(app);
-    assert!(lab.current_event().is_none_or(|event| lab.pending_events().contains(&event)));
+    assert!(lab.current_event().is_none_or(|event| lab.run.pending_events().contains(&event)));
 }
 
 #[test]

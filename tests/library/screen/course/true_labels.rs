@@ -44,7 +44,7 @@ const LOG_COMPARISON_BUGS: [&str; 6] = [
 
 fn facts(app: &State) -> Option<Arc<Facts>> {
     match app.screens.lab() {
-        Some(lab) => Some(Arc::new(lab.session.facts())),
+        Some(lab) => Some(Arc::new(lab.run.session().facts())),
         None => Some(app.screens.lesson()?.runner.facts()),
     }
 }
@@ -52,7 +52,7 @@ fn facts(app: &State) -> Option<Arc<Facts>> {
 /// Replays the run up to the state on the screen.
 fn steps(app: &State) -> Vec<Step> {
     let run = match app.screens.lab() {
-        Some(lab) => lab.session.copy_until(lab.session.history().cursor()),
+        Some(lab) => lab.run.session().copy_until(lab.run.session().history().cursor()),
         None => app.screens.lesson().unwrap().runner.copy_of_run(),
     };
     let history = run.history();
@@ -70,7 +70,7 @@ fn is_shown(text: &UiText, app: &State, screen: &str) -> bool {
 /// The tiles of the table of ballots whose texts are on the screen.
 fn replies<'a>(app: &'a State, screen: &str) -> Vec<(Ballot, NodeId, &'a Tile)> {
     let table = match (app.screens.lab(), app.screens.lesson()) {
-        (Some(lab), _) => &lab.cache.overview.table,
+        (Some(lab), _) => &lab.run.cache().overview.table,
         (None, Some(page)) => &page.overview.table,
         (None, None) => return Vec::new(),
     };

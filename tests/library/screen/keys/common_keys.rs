@@ -238,7 +238,9 @@ fn place(state: &State) -> String {
         Screen::Home => format!("{:?}", (home.open, home.rules_of, home.filter.is_some(), home.selected)),
         Screen::Lesson(screen) => format!("{:?}", (screen.runner.position(), screen.why.is_some())),
         Screen::Tradeoffs(screen) => format!("{:?}", screen.menu),
-        Screen::Lab(lab) => format!("{:?}", (lab.origin(), lab.panes.open_panes(), lab.panes.has_sequence())),
+        Screen::Lab(lab) => {
+            format!("{:?}", (lab.run.origin(), lab.panes.open_panes(), lab.panes.has_sequence()))
+        }
         Screen::Overlay(_) if matches!(Kind::of(state), Kind::LabMenu(_)) => {
             crate::screen::driver::menu(state).selected.to_string()
         }

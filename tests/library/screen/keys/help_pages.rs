@@ -151,7 +151,7 @@ fn the_help_is_a_pager() {
     for keys in ["q", "? esc", "? end ?", "? end space"] {
         press(&mut state, keys);
         assert_eq!((state.screens.help(), &state.flow), (None, &Flow::Continue), "{keys}");
-        assert_eq!(state.screens.lab().unwrap().facts.step, 0, "{keys}");
+        assert_eq!(state.screens.lab().unwrap().run.facts().step, 0, "{keys}");
     }
 }
 

@@ -31,7 +31,7 @@ impl Program {
         navigation::show_home(&mut state);
         play(&mut state, OWN_RUN);
 
-        let own_run = state.screens.lab().unwrap().session.script();
+        let own_run = state.screens.lab().unwrap().run.session().script();
         Program { state, folder, own_run }
     }
 
@@ -47,7 +47,7 @@ impl Program {
         update::perform(&mut self.state, UiCommand::Home);
         navigation::select(&mut self.state, |item| matches!(item, HomeItem::PreviousLab));
         play(&mut self.state, "enter");
-        self.state.screens.lab().unwrap().session.script()
+        self.state.screens.lab().unwrap().run.session().script()
     }
 
     /// Ends the program, and returns the script of the run that `lab --last` opens.
@@ -118,7 +118,7 @@ fn assert_replace_with_first_step(new_runs: &[&str]) {
 
         let mut program = Program::with_own_run();
         play(&mut program.state, &format!("{keys} →"));
-        let run = program.state.screens.lab().unwrap().session.script();
+        let run = program.state.screens.lab().unwrap().run.session().script();
         assert_eq!(program.last(), run, "{keys} with a step");
     }
 }
@@ -193,7 +193,7 @@ fn any_other_step_replaces_the_run_to_resume() {
     {
         let mut program = Program::with_own_run();
         play(&mut program.state, &format!("esc {keys}"));
-        let run = program.state.screens.lab().unwrap().session.script();
+        let run = program.state.screens.lab().unwrap().run.session().script();
 
         assert_eq!(program.resumed(), run, "{keys}");
         assert_eq!(program.last(), run, "{keys}");
@@ -203,9 +203,9 @@ fn any_other_step_replaces_the_run_to_resume() {
 #[test]
 fn a_look_at_the_bugs_of_the_other_protocol_keeps_the_run() {
     let mut state = after("↓*3 enter esc k", Language::En);
-    let run = state.screens.lab().unwrap().session.script();
+    let run = state.screens.lab().unwrap().run.session().script();
     play(&mut state, "b tab esc esc home enter");
-    assert_eq!(state.screens.lab().unwrap().session.script(), run);
+    assert_eq!(state.screens.lab().unwrap().run.session().script(), run);
 }
 
 fn exercise_run(state: &State) -> String {

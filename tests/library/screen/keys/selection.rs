@@ -23,7 +23,7 @@ fn select(app: &mut App, from: u8, to: u8) -> MessageId {
     for _ in 0..40 {
         press_without_frames(app, "↓");
         if let Some(Target::Message(id)) = lab(app).selection.event {
-            let message = &lab(app).in_flight(id).unwrap().message;
+            let message = &lab(app).run.in_flight(id).unwrap().message;
             if (message.from().number(), message.to().number()) == (from, to) {
                 return id;
             }
@@ -34,15 +34,15 @@ fn select(app: &mut App, from: u8, to: u8) -> MessageId {
 
 /// Presses `→`, and returns its events.
 fn phase(state: &mut State) -> Vec<Event> {
-    let before = state.screens.lab().unwrap().facts.step as usize;
+    let before = state.screens.lab().unwrap().run.facts().step as usize;
     press(state, "→");
-    let history = state.screens.lab().unwrap().session.history();
+    let history = state.screens.lab().unwrap().run.session().history();
     let path = history.path(history.cursor());
     path[before..].iter().map(|moment| history.moment(*moment).unwrap().event.clone()).collect()
 }
 
 fn sent_by(app: &App, node: u8) -> Vec<MessageId> {
-    let messages = lab(app).facts.messages.iter().map(|flight| &flight.message);
+    let messages = lab(app).run.facts().messages.iter().map(|flight| &flight.message);
     messages.filter(|message| message.from().number() == node).map(|message| message.id()).collect()
 }
 
@@ -68,7 +68,7 @@ fn the_selected_message_goes_first_and_then_the_rest_of_its_broadcast() {
             "{earlier}"
         );
         press(&mut app, "u");
-        assert_eq!(lab(&app).facts.step, 2, "{earlier}");
+        assert_eq!(lab(&app).run.facts().step, 2, "{earlier}");
     }
 }
 
@@ -104,7 +104,7 @@ fn a_partition_and_a_loss_affect_the_selected_broadcast() {
 
     let mut app = home_lab("raft", &format!("`:loss 90%` enter {RIVALS}"));
     select(&mut app, 2, 3);
-    let is_lost = |id: &MessageId| lab(&app).session.cluster().will_lose(*id);
+    let is_lost = |id: &MessageId| lab(&app).run.session().cluster().will_lose(*id);
     let lost: Vec<MessageId> = sent_by(&app, 2).into_iter().filter(is_lost).collect();
     let mut events = phase(&mut app);
     events.retain(|event| matches!(event, Event::Drop(_)));
@@ -117,7 +117,7 @@ fn a_slow_message_stays_in_flight() {
     let mut app = home_lab("raft", &keys);
     let (slow, _) = (select(&mut app, 2, 5), select(&mut app, 2, 3));
     assert_eq!(phase(&mut app).len(), 3);
-    assert!(lab(&app).in_flight(slow).is_some());
+    assert!(lab(&app).run.in_flight(slow).is_some());
 
     // Selecting it does not make it due.
     let mut app = home_lab("raft", &keys);
@@ -148,12 +148,12 @@ fn the_duel_is_not_lost_by_selecting_the_rival() {
         play(&mut state, "↓");
     }
     play(&mut state, "→");
-    assert_eq!(state.screens.lab().unwrap().mode.mission().unwrap().stage, Stage::Open);
+    assert_eq!(state.screens.lab().unwrap().run.mode.mission().unwrap().stage, Stage::Open);
 }
 
 /// The rows of the messages in one round of `↓`, from the first message on. Scrolled pictures are skipped.
 fn visited_rows(state: &mut State) -> Option<Vec<u16>> {
-    let count = state.screens.lab().unwrap().pending_events().len();
+    let count = state.screens.lab().unwrap().run.pending_events().len();
     render(state);
     let regions = state.hit_map.regions.clone();
     let row_of = |target: Target| {

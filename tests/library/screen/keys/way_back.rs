@@ -22,7 +22,7 @@ fn selection(state: &State) -> [&'static str; 2] {
 }
 
 fn run(state: &State) -> (&'static str, u64) {
-    let facts = &state.screens.lab().unwrap().facts;
+    let facts = state.screens.lab().unwrap().run.facts();
     (facts.profile.name, facts.step)
 }
 

@@ -30,12 +30,12 @@ fn row(app: &mut App, text: &str) -> String {
 }
 
 fn injected(app: &App) -> Vec<&'static str> {
-    lab(app).facts.injected_bugs.iter().map(|bug| bug.name).collect()
+    lab(app).run.facts().injected_bugs.iter().map(|bug| bug.name).collect()
 }
 
 fn play_to_the_end(app: &mut App) {
     for _ in 0..500 {
-        if !lab(app).session.history().has_future() {
+        if !lab(app).run.session().history().has_future() {
             return;
         }
         press(app, "space");
@@ -135,8 +135,8 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     assert!(lab(&app).clock.playing && lab(&app).panes.side().is_none());
     press(&mut app, "p");
     play_to_the_end(&mut app);
-    assert!(!lab(&app).facts.safety.violations.is_empty());
-    assert!(lab(&app).session.script().contains("fire n1 election"), "the earlier run is kept");
+    assert!(!lab(&app).run.facts().safety.violations.is_empty());
+    assert!(lab(&app).run.session().script().contains("fire n1 election"), "the earlier run is kept");
 }
 
 #[test]
@@ -164,7 +164,9 @@ fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
     wait_for_failing_run(&mut app, "Unsafe: another run");
     press(&mut app, "enter p");
     play_to_the_end(&mut app);
-    assert!(lab(&app).facts.safety.violations.iter().any(|violation| violation.guarantee == "agreement"));
+    assert!(
+        lab(&app).run.facts().safety.violations.iter().any(|violation| violation.guarantee == "agreement")
+    );
     press(&mut app, "`/violated|length > 0` enter");
     assert!(lab(&app).search_task().is_some());
 }

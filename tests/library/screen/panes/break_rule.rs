@@ -23,10 +23,10 @@ fn two_keys_find_a_violation() {
     let mut app = home_lab("raft", "N [number of nodes] [3 nodes] `:break lead-at-once` enter / enter");
     wait_for_failing_run(&mut app, "Unsafe: another run");
     press(&mut app, "enter p");
-    while lab(&app).session.history().has_future() {
+    while lab(&app).run.session().history().has_future() {
         press(&mut app, "→");
     }
-    assert!(!lab(&app).facts.safety.violations.is_empty());
+    assert!(!lab(&app).run.facts().safety.violations.is_empty());
 }
 
 /// Plays until the run pauses.
@@ -40,10 +40,10 @@ fn play_on(app: &mut App) {
 /// Plays a story to its end, past the step of its bug.
 fn play_to_the_end(app: &mut App) {
     play_on(app);
-    if lab(app).session.history().has_future() {
+    if lab(app).run.session().history().has_future() {
         play_on(app);
     }
-    assert!(!lab(app).session.history().has_future(), "two stops at most");
+    assert!(!lab(app).run.session().history().has_future(), "two stops at most");
 }
 
 fn from_home(language: Language, keys: &str) -> App {
@@ -87,11 +87,11 @@ fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_ne
 fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
     let from_home = |keys| from_home(Language::En, keys);
     for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
-        assert!(lab(&app).story().is_none() && lab(&app).facts.injected_bugs.len() == 1);
+        assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
         press(&mut app, "b t");
         assert_shows(&mut app, "g watch it fail enter fix it");
         press(&mut app, "enter");
-        assert!(lab(&app).facts.injected_bugs.is_empty());
+        assert!(lab(&app).run.facts().injected_bugs.is_empty());
     }
 }
 
@@ -99,9 +99,9 @@ fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
 fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
     let from_home = |keys| from_home(Language::En, keys);
     for mut app in [from_home("enter p space ↓"), home_lab("raft", "b g p space")] {
-        let step = lab(&app).facts.step;
+        let step = lab(&app).run.facts().step;
         press(&mut app, "enter");
-        assert!(lab(&app).facts.step == step + 1 && !lab(&app).clock.playing);
+        assert!(lab(&app).run.facts().step == step + 1 && !lab(&app).clock.playing);
     }
 
     let mut app = from_home("enter p space a b enter");
@@ -112,21 +112,21 @@ fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
 fn on_a_phone_the_list_from_the_home_screen_has_a_button_that_injects() {
     let mut app = from_home(Language::En, "");
     tap(&mut app, &["try"]);
-    assert!(lab(&app).story().is_none() && lab(&app).facts.injected_bugs.len() == 1);
+    assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
 }
 
 /// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
 fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
     let name = featured.bug.name;
     play_on(app);
-    let story = lab(app).story().expect(name);
+    let story = lab(app).run.story().expect(name);
     let guarantee = story.subject.guarantee.expect(name);
-    let marked = lab(app).session.history().last_step().unwrap();
+    let marked = lab(app).run.session().history().last_step().unwrap();
     assert_eq!(Some(marked.number), story.marked_step, "{name}");
     assert!(marked.reasons.iter().any(|reason| reason.bug == Some(featured.bug)), "{name}");
-    assert_eq!(lab(app).facts.injected_bugs, [featured.bug]);
+    assert_eq!(lab(app).run.facts().injected_bugs, [featured.bug]);
 
-    if lab(app).session.history().has_future() {
+    if lab(app).run.session().history().has_future() {
         play_on(app);
     }
     assert!(featured.script.contains(&format!("'{guarantee}' in violated")), "{name}");
@@ -139,8 +139,11 @@ fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
     let failure_fits = check_picture(app, " bug ");
 
     play_on(app);
-    assert!(!lab(app).session.history().has_future(), "{name}");
-    assert!(lab(app).facts.injected_bugs.is_empty() && lab(app).facts.safety.violations.is_empty(), "{name}");
+    assert!(!lab(app).run.session().history().has_future(), "{name}");
+    assert!(
+        lab(app).run.facts().injected_bugs.is_empty() && lab(app).run.facts().safety.violations.is_empty(),
+        "{name}"
+    );
     check_picture(app, " rule ") && failure_fits
 }
 
@@ -187,13 +190,13 @@ fn the_words_of_no_story_are_cut_at_80x24() {
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
 
             // `g` leads through the story and its replay without the bug, and then to the menu.
-            while app.screens.overlay().is_none() && lab(&app).story().is_some() {
+            while app.screens.overlay().is_none() && lab(&app).run.story().is_some() {
                 cut.extend(cut_words(&mut app));
-                let step = lab(&app).facts.step;
-                while lab(&app).clock.playing && lab(&app).facts.step == step {
+                let step = lab(&app).run.facts().step;
+                while lab(&app).clock.playing && lab(&app).run.facts().step == step {
                     pass_quarters(&mut app, 1);
                 }
-                if lab(&app).facts.step == step {
+                if lab(&app).run.facts().step == step {
                     press(&mut app, "g");
                 }
             }
@@ -201,7 +204,7 @@ fn the_words_of_no_story_are_cut_at_80x24() {
 
             // Single steps have other words than whole phases.
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
-            while lab(&app).story().is_some() && lab(&app).session.history().has_future() {
+            while lab(&app).run.story().is_some() && lab(&app).run.session().history().has_future() {
                 press(&mut app, "space");
                 cut.extend(cut_words(&mut app));
             }
@@ -241,20 +244,20 @@ fn a_story_that_is_too_long_keeps_its_bug_and_its_end() {
 fn only_a_single_step_leads_past_the_violation() {
     let mut app = from_home(Language::En, "t");
     play_to_the_end(&mut app);
-    let violated_at = lab(&app).facts.step;
+    let violated_at = lab(&app).run.facts().step;
     press(&mut app, "→");
-    assert_eq!(lab(&app).facts.step, violated_at);
+    assert_eq!(lab(&app).run.facts().step, violated_at);
     press(&mut app, "space");
-    assert!(lab(&app).facts.step == violated_at + 1 && lab(&app).story().is_none());
+    assert!(lab(&app).run.facts().step == violated_at + 1 && lab(&app).run.story().is_none());
     press(&mut app, "u");
-    assert!(lab(&app).story().is_some());
+    assert!(lab(&app).run.story().is_some());
 }
 
 #[test]
 fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run() {
     for own_keys in ["", "<elect-leader> k"] {
         let mut app = home_lab("raft", own_keys);
-        let own_picture = |app: &App| (lab(app).facts.step, lab(app).session.setup().clone());
+        let own_picture = |app: &App| (lab(app).run.facts().step, lab(app).run.session().setup().clone());
         let before = own_picture(&app);
         for _ in 0..2 {
             press(&mut app, "b");
@@ -263,7 +266,7 @@ fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run
             press(&mut app, "← ← u");
             assert_eq!(own_picture(&app), before);
         }
-        assert!(lab(&app).session.other_runs().count() <= 3);
+        assert!(lab(&app).run.session().other_runs().count() <= 3);
     }
 }
 
@@ -288,7 +291,7 @@ fn a_trial_starts_on_the_cluster_of_its_story_with_a_goal_and_the_keys_for_its_m
             (1..).zip(featured::of(profile)).filter(|(_, it)| it.script.contains("in violated"))
         {
             press(&mut app, &digit.to_string());
-            let facts = &lab(&app).facts;
+            let facts = lab(&app).run.facts();
             assert!(featured.script.contains(&format!("nodes={}", facts.nodes.len())));
             assert_eq!((facts.step, &facts.injected_bugs[..]), (0, &[featured.bug][..]));
 
@@ -317,7 +320,7 @@ fn the_goal_of_a_trial_goes_when_it_is_reached() {
     for _ in 0..6 {
         press(&mut app, "→");
     }
-    let violations = &lab(&app).facts.safety.violations;
+    let violations = &lab(&app).run.facts().safety.violations;
     assert!(violations.iter().any(|violation| violation.guarantee == "election_safety"));
     assert!(!screen(&mut app, NARROW).contains("Try to cause"));
 }
@@ -342,14 +345,14 @@ fn the_smallest_screen_shows_the_goal_of_a_trial_until_the_first_move() {
 #[test]
 fn a_played_trial_takes_its_own_bug_back_and_says_when_another_bug_leaves_it() {
     let app = from_home(Language::En, "t →*3 b 1 → b 1");
-    assert!(lab(&app).facts.step > 3 && lab(&app).facts.injected_bugs.len() == 1);
+    assert!(lab(&app).run.facts().step > 3 && lab(&app).run.facts().injected_bugs.len() == 1);
 
     let mut app = from_home(Language::En, "t →*3");
-    let step = lab(&app).facts.step;
+    let step = lab(&app).run.facts().step;
     press(&mut app, "b 2");
     assert!(screen(&mut app, NARROW).contains("This bug starts in a new run."));
     press(&mut app, "u");
-    assert_eq!(lab(&app).facts.step, step);
+    assert_eq!(lab(&app).run.facts().step, step);
 }
 
 #[test]
@@ -357,9 +360,9 @@ fn after_a_story_a_bug_is_tried_in_the_own_run() {
     let mut app = from_home(Language::En, "esc c enter b");
     play_to_the_end(&mut app);
     press(&mut app, "b");
-    assert_eq!((lab(&app).facts.profile.name, menu(&app).selected), ("raft", 1));
+    assert_eq!((lab(&app).run.facts().profile.name, menu(&app).selected), ("raft", 1));
     press(&mut app, "t");
-    let facts = &lab(&app).facts;
+    let facts = lab(&app).run.facts();
     assert_eq!(
         (facts.nodes.len(), facts.injected_bugs.len(), facts.injected_bugs[0].name),
         (5, 1, "forget-vote")
@@ -417,7 +420,7 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     play_on(&mut app);
     assert!(screen_prose(&mut app, WIDE).contains("do not violate One vote per term"));
     press(&mut app, "u");
-    assert!(lab(&app).story().is_none() && lab(&app).facts.step == 1);
+    assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().step == 1);
 }
 
 #[test]
@@ -473,7 +476,7 @@ fn on_a_phone_one_button_leads_through_the_failure_and_the_replay() {
         assert!(shown.lines().skip(1).any(|row| row.contains(tag)), "{shown}");
     }
     tap(&mut state, &["undo"]);
-    assert_eq!(state.screens.lab().unwrap().facts.nodes.len(), 5);
+    assert_eq!(state.screens.lab().unwrap().run.facts().nodes.len(), 5);
 }
 
 #[test]
@@ -483,6 +486,6 @@ fn a_quick_g_waits_for_the_shrunk_run() {
         assert!(app.wake_in().is_some(), "the search has found nothing");
         app.tick(std::time::Duration::ZERO);
     }
-    let steps = lab(&app).session.history().len();
+    let steps = lab(&app).run.session().history().len();
     assert!(steps < 20, "{steps}");
 }

@@ -14,7 +14,7 @@ use synod::session::{Comparison, OtherRun, Session};
 const OPEN: &str = "N [beside Multi-Paxos]";
 
 fn twin(app: &App) -> Facts {
-    lab(app).session.twin().unwrap().facts()
+    lab(app).run.session().twin().unwrap().facts()
 }
 
 fn leader(facts: &Facts) -> NodeId {
@@ -30,7 +30,7 @@ fn without_and_with(option: &str, name: &str, keys: &str) -> [[Facts; 2]; 2] {
     let play = |opening: String| {
         let mut app = home_lab("raft", "");
         press_without_frames(&mut app, &format!("{opening} v [Compare runs] [{name}] {keys}"));
-        [lab(&app).session.facts(), twin(&app)]
+        [lab(&app).run.session().facts(), twin(&app)]
     };
     let [with, without] = play(format!("N [Options] [{option}]"));
     [play(String::new()), [without, with]]
@@ -48,7 +48,7 @@ fn both_protocols_cope_with_a_killed_leader_and_a_partition() {
     let mut app = home_lab("paxos", OPEN);
     assert_shows(&mut app, "and forced timeouts are copied");
     press(&mut app, "<elect-leader> <commit-write> → k <elect-leader>");
-    assert_eq!(leader(&twin(&app)), leader(&lab(&app).facts));
+    assert_eq!(leader(&twin(&app)), leader(lab(&app).run.facts()));
     assert_screen_snapshot("protocols", &app, NARROW);
 
     press(&mut app, "<commit-write> r →*4 x [in the minority] c enter →*6 <commit-write> x [Heal] →*6");
@@ -89,7 +89,7 @@ fn the_comparison_outlasts_other_views_and_starting_over_but_not_esc() {
 fn a_fault_of_the_leader_hits_the_twins_own_leader() {
     let mut app = home_lab("raft", "v [Compare runs] [CheckQuorum] <elect-leader> <commit-write> → 2 t →*3");
     let own_leader = leader(&twin(&app));
-    assert_ne!(own_leader, leader(&lab(&app).facts));
+    assert_ne!(own_leader, leader(lab(&app).run.facts()));
 
     press(&mut app, "x [Isolate]");
     assert_eq!(twin(&app).connected_to(own_leader).len(), 1);
@@ -102,10 +102,10 @@ fn a_fault_of_the_leader_hits_the_twins_own_leader() {
 #[test]
 fn raft_beside_multi_paxos_has_the_same_first_leader_and_replaces_it_unasked() {
     let mut app = home_lab("multi-paxos", "v [Compare runs] [Raft] 3 <commit-write> →*2");
-    assert_eq!(leader(&twin(&app)), leader(&lab(&app).facts));
+    assert_eq!(leader(&twin(&app)), leader(lab(&app).run.facts()));
     assert!(is_last_write_confirmed(&twin(&app)));
     press(&mut app, "k");
-    assert!(twin(&app).newest_leader().is_some() && lab(&app).facts.newest_leader().is_none());
+    assert!(twin(&app).newest_leader().is_some() && lab(&app).run.facts().newest_leader().is_none());
     assert_shows(&mut app, "Multi-Paxos without elections");
     assert_shows(&mut app, "The next request starts a ballot.");
 }
@@ -115,7 +115,7 @@ fn multi_paxos_with_elections_can_be_the_users_side() {
     let mut app =
         home_lab("multi-paxos", "N [Options] [elections=on] v [Compare runs] [Raft] →*4 c enter →*3");
     press(&mut app, "k 3 t →*3 c enter →*3");
-    assert_eq!([leader(&lab(&app).facts).number(), leader(&twin(&app)).number()], [3, 3]);
+    assert_eq!([leader(lab(&app).run.facts()).number(), leader(&twin(&app)).number()], [3, 3]);
     assert!(is_last_write_confirmed(&twin(&app)) && !narrow_screen(&mut app).contains("without elections"));
 }
 
@@ -189,7 +189,10 @@ fn play_with_faults(protocol: &str, other: &str, seed: u64) {
         let next = format!(" {} {}", 1 + random.below(5), random.one_of(&MOVES));
         press_without_frames(&mut app, &next);
         keys += &next;
-        seen.push((lab(&app).session.history().cursor(), state(lab(&app).session.twin().unwrap())));
+        seen.push((
+            lab(&app).run.session().history().cursor(),
+            state(lab(&app).run.session().twin().unwrap()),
+        ));
     }
 
     press_without_frames(&mut app, "x [Isolate] x [Heal] r*5 `:run 1500ms` enter");
@@ -201,7 +204,7 @@ fn play_with_faults(protocol: &str, other: &str, seed: u64) {
     assert!(is_last_write_confirmed(&twin(&app)) || other == "timeouts", "{protocol}: {keys}");
 
     // A jump, and a comparison that begins only at that step, give the twin that the keys gave.
-    let session: &mut Session = &mut app.screens.lab_mut().unwrap().session;
+    let session: &mut Session = app.screens.lab_mut().unwrap().run.edit().without_journal();
     for (moment, expected) in seen {
         session.read(&format!("goto {moment}"), &mut |_| {}).unwrap();
         let mut past = session.copy_until(moment);
@@ -315,11 +318,11 @@ fn a_bug_that_has_done_no_harm_says_how_to_see_some() {
     assert_shows(&mut app, "No violation so far. Press g");
 
     press(&mut app, "g");
-    let story = &lab(&app).facts.injected_bugs;
+    let story = &lab(&app).run.facts().injected_bugs;
     assert!(story.len() == 1 && story[0].name == "no-up-to-date" && lab(&app).clock.playing);
 
     press(&mut app, "u");
-    assert!(lab(&app).facts.injected_bugs.is_empty() && is_last_write_confirmed(&lab(&app).facts));
+    assert!(lab(&app).run.facts().injected_bugs.is_empty() && is_last_write_confirmed(lab(&app).run.facts()));
 }
 
 #[test]
@@ -329,7 +332,7 @@ fn a_bug_that_has_violated_a_guarantee_gets_no_remark_and_no_check_mark() {
     let mut app = home_lab("raft", ":");
     app.paste(script);
     press(&mut app, "enter");
-    let bug = lab(&app).facts.profile.bug("vote-for-all").unwrap();
+    let bug = lab(&app).run.facts().profile.bug("vote-for-all").unwrap();
     app.screens.lab_mut().unwrap().compare(Some(OtherRun::with_toggled_bugs([bug], &[])));
     assert!(!twin(&app).safety.violations.is_empty());
     assert!(!narrow_screen(&mut app).contains("No violation so far."));
@@ -374,10 +377,10 @@ fn only_a_comparison_that_resends_too_much_ends_and_says_why() {
     assert_eq!(twin(&open_while_comparing("PreVote", &commands)).clients.len(), 100);
 
     let mut app = open_while_comparing("Multi-Paxos", &commands);
-    assert!(lab(&app).facts.clients.len() == 100 && lab(&app).session.twin().is_none());
+    assert!(lab(&app).run.facts().clients.len() == 100 && lab(&app).run.session().twin().is_none());
     assert!(screen_prose(&mut app, NARROW).contains("would take too much time and memory"));
 
-    let session = &mut app.screens.lab_mut().unwrap().session;
+    let session = app.screens.lab_mut().unwrap().run.edit().without_journal();
     session.compare(Some(OtherRun::SameFaults(Variation::Protocol))).unwrap();
     assert!(
         session.twin().unwrap().facts().time >= session.cluster().time() - 50,
@@ -400,12 +403,12 @@ fn heavy_a_long_comparison_goes_on_if_it_is_healthy_or_only_twenty_requests_wait
 fn the_playing_client_stops_while_three_writes_wait() {
     let mut app = home_lab("raft", &format!("{OPEN} <elect-leader> 2 k 3 k 4 k +*4 p"));
     pass_quarters(&mut app, 24);
-    assert!(lab(&app).facts.time > 1_500, "{}", lab(&app).facts.time);
-    assert_eq!((lab(&app).facts.clients.len(), twin(&app).clients.len()), (3, 3));
+    assert!(lab(&app).run.facts().time > 1_500, "{}", lab(&app).run.facts().time);
+    assert_eq!((lab(&app).run.facts().clients.len(), twin(&app).clients.len()), (3, 3));
 
     press(&mut app, "r");
     pass_quarters(&mut app, 6);
-    assert!(lab(&app).facts.clients.len() > 3);
+    assert!(lab(&app).run.facts().clients.len() > 3);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use synod::session::{Comparison, OtherRun};
 const START: &str = "N [beside Multi-Paxos] →*4 c enter →*3";
 
 pub(super) fn both(app: &App) -> [Facts; 2] {
-    let session = &lab(app).session;
+    let session = lab(app).run.session();
     [session.facts(), session.twin().unwrap().facts()]
 }
 
@@ -161,10 +161,10 @@ fn a_deposed_leaders_higher_commit_index_does_not_leave_multi_paxos_waiting() {
 fn healing_is_one_event_if_only_a_node_was_slow() {
     let mut app =
         home_lab("multi-paxos", "v [Compare runs] [Raft] 1 c enter →*5 5 x [Slow down] 1 c enter →*7");
-    let before = lab(&app).facts.step;
+    let before = lab(&app).run.facts().step;
     press(&mut app, "x [Heal]");
-    assert!(lab(&app).facts.slow_links.is_empty());
-    assert_eq!(lab(&app).facts.step, before + 1);
+    assert!(lab(&app).run.facts().slow_links.is_empty());
+    assert_eq!(lab(&app).run.facts().step, before + 1);
 }
 
 #[test]
@@ -268,9 +268,9 @@ impl Player {
 
     pub fn play_until_idle(&mut self) {
         for _ in 0..100 {
-            let step = lab(&self.app).facts.step;
+            let step = lab(&self.app).run.facts().step;
             self.press("→");
-            if lab(&self.app).facts.step == step {
+            if lab(&self.app).run.facts().step == step {
                 return;
             }
         }
@@ -317,17 +317,17 @@ fn crash_during_write(protocol: &str, other: &str, seed: u64) {
         player.press("c enter");
         player.play_until_idle();
     }
-    let leader = lab(&player.app).facts.newest_leader().map_or(1, |leader| leader.id.number());
+    let leader = lab(&player.app).run.facts().newest_leader().map_or(1, |leader| leader.id.number());
     let follower = 1 + (leader + player.random.below(4) as u8) % 5;
     let fault = player.random.one_of(&["", "", LOSS, SLOW]);
     player.press(&format!("{follower} {fault} {leader} c enter"));
 
-    let command = lab(&player.app).facts.clients.newest_first().next().unwrap().1.command.clone();
-    let phase_1 = if lab(&player.app).facts.newest_leader().is_none() { 9 } else { 0 };
+    let command = lab(&player.app).run.facts().clients.newest_first().next().unwrap().1.command.clone();
+    let phase_1 = if lab(&player.app).run.facts().newest_leader().is_none() { 9 } else { 0 };
     for _ in 0..phase_1 + player.random.below(8) {
         let is_timer_next =
-            matches!(lab(&player.app).session.cluster().next_event(), Some((Event::Timeout(..), _)));
-        let facts = &lab(&player.app).facts;
+            matches!(lab(&player.app).run.session().cluster().next_event(), Some((Event::Timeout(..), _)));
+        let facts = lab(&player.app).run.facts();
         let is_slow = |flight: &AnyInFlight| flight.due > flight.sent_at + 100;
         let in_transit = facts.messages.iter().filter(|flight| !flight.held && !is_slow(flight)).count();
         if is_timer_next || in_transit < 2 || answers(facts).ends_with(&["confirmed"]) {
@@ -408,7 +408,7 @@ fn compare_with_itself(seed: u64) {
     player.repair_all();
 
     // The twin of a run that is said to have PreVote has none, just like this run.
-    let session = &lab(&player.app).session;
+    let session = lab(&player.app).run.session();
     let mut setup = session.setup().clone();
     setup.set("option", "prevote=on").unwrap();
     let twin = Comparison::new(OtherRun::SameFaults(Variation::PreVote), &setup, session.history()).unwrap();

@@ -200,7 +200,7 @@ fn a_question_in_a_lesson_shows_only_the_fields_even_in_the_lab() {
     assert_adds_only_fields(&mut app);
 
     press(&mut app, "i tab");
-    assert!(!lab(&app).facts.messages.is_empty());
+    assert!(!lab(&app).run.facts().messages.is_empty());
     assert_adds_only_fields(&mut app);
 }
 

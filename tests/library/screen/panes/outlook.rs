@@ -349,13 +349,13 @@ fn enter_plays_the_path_to_the_selected_row() {
     press(&mut app, "f [possible outcomes]");
     until_quiet(&mut app);
     press(&mut app, "↓ enter");
-    let history = lab(&app).session.history();
+    let history = lab(&app).run.session().history();
     assert_eq!(
         (history.branch().name.as_str(), history.cursor(), history.future_moments().len()),
         ("search", 2, 6)
     );
     press(&mut app, "f [last step]");
-    let chosen: Vec<_> = synod::protocol::paxos::paxos_record(&lab(&app).facts.safety)
+    let chosen: Vec<_> = synod::protocol::paxos::paxos_record(&lab(&app).run.facts().safety)
         .chosen
         .iter()
         .map(ToString::to_string)
@@ -369,7 +369,7 @@ fn play_row(lines: &[&str], row: usize) -> Session {
     press(&mut app, "f [possible outcomes]");
     until_quiet(&mut app);
     press(&mut app, &format!("↓*{row} enter f [last step]"));
-    let (session, stop) = Session::from_script(&lab(&app).session.script()).unwrap();
+    let (session, stop) = Session::from_script(&lab(&app).run.session().script()).unwrap();
     assert!(stop.is_none(), "{stop:?}");
     session
 }
@@ -397,10 +397,10 @@ fn a_loss_that_needs_single_entries_is_played_in_a_new_run() {
 fn the_prompt_does_not_resize_the_cluster_and_warns_of_impossible_logs() {
     let mut app = app(session("raft", &[], &[]), Language::En);
     press(&mut app, "`:given n1 1; n5 1` enter");
-    assert!(screen(&mut app, WIDE).contains("cluster nodes=5") && lab(&app).facts.nodes.len() == 3);
+    assert!(screen(&mut app, WIDE).contains("cluster nodes=5") && lab(&app).run.facts().nodes.len() == 3);
     let mut app = self::app(session("raft", &[], &[]), Language::En);
     press(&mut app, "`:given n1 1,1,2; n2 1,2` enter");
-    assert!(screen(&mut app, WIDE).contains("cannot occur") && has_entry(&lab(&app).session, 3, 2));
+    assert!(screen(&mut app, WIDE).contains("cannot occur") && has_entry(lab(&app).run.session(), 3, 2));
 }
 
 #[test]

@@ -17,7 +17,7 @@ struct Ending {
 /// Sends a write, causes a fault while the write is in flight, and lets some phases pass.
 fn write_with_fault(player: &mut Player) {
     let any_node = 1 + player.random.below(5) as u8;
-    let leader = lab(&player.app).facts.newest_leader().map_or(any_node, |leader| leader.id.number());
+    let leader = lab(&player.app).run.facts().newest_leader().map_or(any_node, |leader| leader.id.number());
     let progress = player.random.one_of(&["", "space", "space*3", "→", "→ space"]);
     player.press(&format!("{leader} c enter {progress}"));
 

@@ -28,15 +28,15 @@ fn a_search_is_chosen_and_its_result_is_played_event_by_event() {
     assert!(seen.contains("✓ Found a run of 6 events.") && seen.contains("  1 fire n1 election"), "{seen}");
     assert!(app.wake_in().is_none(), "a search that is over wakes nobody");
     press(&mut app, "enter");
-    let history = lab(&app).session.history();
+    let history = lab(&app).run.session().history();
     assert_eq!(
         (history.branch().name.as_str(), history.cursor(), history.future_moments().len()),
         ("search", 0, 6)
     );
     assert!(lab(&app).search_task().is_none());
     press(&mut app, "space*6");
-    assert_eq!(lab(&app).facts.leaders().count(), 2, "the usual key goes on, one event at a time");
-    assert_eq!(lab(&app).session.history().branches().len(), 2);
+    assert_eq!(lab(&app).run.facts().leaders().count(), 2, "the usual key goes on, one event at a time");
+    assert_eq!(lab(&app).run.session().history().branches().len(), 2);
 }
 
 #[test]
@@ -45,12 +45,12 @@ fn a_result_is_played_at_once_from_the_state_where_the_search_started() {
     press(&mut app, "`/chosen == ['Y']` enter");
     until_quiet(&mut app);
     press(&mut app, "space space");
-    assert_eq!(lab(&app).session.history().cursor(), 4, "other keys stay alive while it is shown");
+    assert_eq!(lab(&app).run.session().history().cursor(), 4, "other keys stay alive while it is shown");
     press(&mut app, "enter f [last step]");
-    let history = lab(&app).session.history();
+    let history = lab(&app).run.session().history();
     assert_eq!(history.branch().fork_point, 2);
     assert_eq!(
-        synod::protocol::paxos::paxos_record(&lab(&app).facts.safety)
+        synod::protocol::paxos::paxos_record(&lab(&app).run.facts().safety)
             .chosen
             .iter()
             .map(ToString::to_string)
@@ -73,7 +73,7 @@ fn keys_work_during_a_search_and_esc_ends_it() {
     assert!(seen.contains(" explored") && seen.contains("esc stop"), "{seen}");
     assert!(seen.contains("crashes: 2") && seen.contains("Starting at step 0"), "{seen}");
     press(&mut app, "space");
-    assert_eq!(lab(&app).session.history().cursor(), 1);
+    assert_eq!(lab(&app).run.session().history().cursor(), 1);
     press(&mut app, "?");
     let states = |app: &mut App| {
         app.tick(Duration::from_millis(1));

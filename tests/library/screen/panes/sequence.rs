@@ -69,18 +69,18 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
     assert!(seen.contains("Step 6, Promise(1.n1): n1 proposes X"), "{seen}");
     assert!(line_with(&seen, "n2 promises").contains('∵') && !line_with(&seen, "n3 promises").contains('∵'));
     press(&mut app, "d");
-    assert_eq!(lab(&app).facts.step, 6, "no message is selected");
+    assert_eq!(lab(&app).run.facts().step, 6, "no message is selected");
     press(&mut app, "↑*3 w");
     assert_eq!(lab(&app).explained().moment, Some(3));
     let seen = screen(&mut app, WIDE);
     assert!(line_with(&seen, "client request X").contains('∵') && seen.contains('∴'), "{seen}");
     press(&mut app, "esc enter");
-    assert_eq!(lab(&app).facts.step, 3);
+    assert_eq!(lab(&app).run.facts().step, 3);
     let seen = screen(&mut app, WIDE);
     assert!(!seen.contains("n3 promises") && seen.contains("in flight to n3"), "{seen}");
     press(&mut app, "↑ ↓ enter");
-    assert_matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_));
-    assert_eq!(lab(&app).facts.step, 4);
+    assert_matches!(lab(&app).run.session().history().last_step().unwrap().event, Event::Deliver(_));
+    assert_eq!(lab(&app).run.facts().step, 4);
 }
 
 #[test]

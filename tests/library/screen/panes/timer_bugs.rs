@@ -16,13 +16,13 @@ fn has_new_leader(facts: &Facts) -> bool {
 }
 
 fn twin(app: &App) -> Facts {
-    lab(app).session.twin().unwrap().facts()
+    lab(app).run.session().twin().unwrap().facts()
 }
 
 #[track_caller]
 fn assert_only_twin_elects(app: &mut App) {
     let shown = screen(app, NARROW);
-    assert!(!has_new_leader(&lab(app).facts) && has_new_leader(&twin(app)), "{shown}");
+    assert!(!has_new_leader(lab(app).run.facts()) && has_new_leader(&twin(app)), "{shown}");
     assert!(twin(app).injected_bugs.is_empty());
 }
 
@@ -47,8 +47,8 @@ fn the_run_can_be_watched_again_and_undone() {
     assert_only_twin_elects(&mut app);
 
     let app = home_lab("raft", "→ b ↓*8 g u");
-    assert!(lab(&app).session.twin().is_none() && lab(&app).facts.injected_bugs.is_empty());
-    assert_eq!(lab(&app).facts.step, 1);
+    assert!(lab(&app).run.session().twin().is_none() && lab(&app).run.facts().injected_bugs.is_empty());
+    assert_eq!(lab(&app).run.facts().step, 1);
 }
 
 #[test]
@@ -64,7 +64,7 @@ fn a_bug_that_never_acts_makes_no_difference() {
     let mut app = home_lab("raft", &format!("`:break old-heartbeat` enter {WITHOUT_BUG}"));
     for keys in ["→*4", "c enter →*3", "k →*5"] {
         press(&mut app, keys);
-        let mut pairs = lab(&app).facts.nodes.iter().zip(twin(&app).nodes);
+        let mut pairs = lab(&app).run.facts().nodes.iter().zip(twin(&app).nodes);
         assert!(pairs.all(|(own, other)| own.has_same_state(&other)), "{keys}");
     }
 }
@@ -73,7 +73,7 @@ fn a_bug_that_never_acts_makes_no_difference() {
 fn forced_timeouts_hit_both_sides() {
     for keys in ["k 2 t 4 t → →", "→*4 3 t → →", "→*4 1 t → 2 t 5 t →"].thin(3) {
         let app = home_lab("raft", &format!("`:break old-heartbeat` enter {WITHOUT_BUG} {keys}"));
-        let mut pairs = lab(&app).facts.nodes.iter().zip(twin(&app).nodes);
+        let mut pairs = lab(&app).run.facts().nodes.iter().zip(twin(&app).nodes);
         assert!(pairs.all(|(own, other)| own.has_same_state(&other)), "{keys}");
     }
 }
@@ -90,7 +90,7 @@ fn a_twin_with_the_bug_says_that_its_timeouts_are_copied() {
 fn a_granted_vote_keeps_its_usual_reason() {
     let [correct, buggy] = [&[][..], &BUGS].map(|bugs| {
         let app = app(session("raft", bugs, &["timeout n1", "deliver n1>n2"]), Language::En);
-        lab(&app).explanation_texts()
+        lab(&app).run.explanation_texts()
     });
     assert_eq!(correct, buggy);
 }

@@ -155,7 +155,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let mut others = map.cards.iter().map(|it| it.1).chain(map.labels[..index].iter().map(|it| it.1));
         assert_eq!(label.intersection(map.area), *label, "{case}: {id} leaves the map\n{seen}");
         assert!(others.all(|other| !other.intersects(widened)), "{case}: {id} touches a text\n{seen}");
-        let message = lab.cache.diagram.messages.iter().find(|message| message.id == id.0).unwrap();
+        let message = lab.run.cache().diagram.messages.iter().find(|message| message.id == id.0).unwrap();
         let word = app.catalog().format(&message.label);
         let name = word.split(['(', '[', ':', '：']).next().unwrap().trim();
         let text = map.text(*label);
@@ -176,7 +176,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let covers = |from, to| map.link(from, to).iter().any(|cell| label.contains(*cell));
         let ends = [message.from, message.to];
         assert!(ends[0] == ends[1] || covers(ends[0], ends[1]), "{case}: {id} is off its line\n{seen}");
-        for other in lab.cache.diagram.messages.iter().filter(|other| other.arrives) {
+        for other in lab.run.cache().diagram.messages.iter().filter(|other| other.arrives) {
             let is_own = ends.contains(&other.from) && ends.contains(&other.to);
             assert!(is_own || !covers(other.from, other.to), "{case}: {id} covers a line\n{seen}");
         }
@@ -200,7 +200,7 @@ fn no_label_overlaps_anything() {
             let mut random = Rng(seed + 100 * nodes as u64);
             let mut app = app(busy_run(name, nodes, seed, 40), [Language::En, Language::Zh][random.below(2)]);
             app.screens.lab_mut().unwrap().panes.show_timeline(false);
-            most = most.max(lab(&app).facts.messages.len());
+            most = most.max(lab(&app).run.facts().messages.len());
             // The least height at which this many nodes stand in a ring, even above a violation.
             let rows = if nodes == 5 { 32 } else { 48 };
             let other_sizes =
@@ -209,14 +209,14 @@ fn no_label_overlaps_anything() {
             for (index, size) in sizes.into_iter().enumerate() {
                 let depth = [Depth::True, Depth::Sixteen, Depth::None][random.below(3)];
                 app.theme = Theme::new(ThemeName::Dark, depth, false);
-                let selected = random.pick(&lab(&app).facts.messages).map(|flight| flight.message.id());
+                let selected = random.pick(&lab(&app).run.facts().messages).map(|flight| flight.message.id());
                 app.screens.lab_mut().unwrap().selection.event = selected.map(Target::Message);
                 let (map, case) =
                     (ring(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
                 labels += check_labels(&app, &map, &case);
                 let is_labeled = selected.is_none_or(|id| map.labels.iter().any(|(other, _)| *other == id));
                 let is_blocked =
-                    selected.is_some_and(|id| !lab(&app).arrives(lab(&app).in_flight(id).unwrap()));
+                    selected.is_some_and(|id| !lab(&app).run.arrives(lab(&app).run.in_flight(id).unwrap()));
                 assert!(
                     is_labeled || is_blocked || index > 1,
                     "{case}: the selection has no label\n{}",
@@ -299,7 +299,7 @@ fn only_a_leader_of_an_earlier_term_is_stale() {
     assert!(seen.card_text(1).contains("term 1, stale") && !seen.card_text(2).contains("stale"));
 
     let mut app = led(&["break vote-for-all", "fire n2 election", "fire n3 election", "settle"]);
-    assert_eq!(lab(&app).facts.leaders().count(), 2);
+    assert_eq!(lab(&app).run.facts().leaders().count(), 2);
     assert!(!ring(&mut app, (120, 36)).whole().contains("stale"));
     let seen = screen(&mut app, (160, 45));
     assert!(!seen.contains("stale leader") && seen.contains("leaders n2 and n3"), "{seen}");
@@ -370,7 +370,7 @@ fn a_cut_link_is_marked_with_its_direction() {
 
 /// Plays for three seconds. Returns the number of events, and of frames in which the map has changed.
 fn play(app: &mut App) -> (u64, usize) {
-    let first_step = lab(app).facts.step;
+    let first_step = lab(app).run.facts().step;
     press(app, "+ p");
     let mut played = Duration::ZERO;
     let mut frames = Vec::new();
@@ -382,7 +382,7 @@ fn play(app: &mut App) -> (u64, usize) {
         }
     }
     frames.dedup();
-    (lab(app).facts.step - first_step, frames.len())
+    (lab(app).run.facts().step - first_step, frames.len())
 }
 
 #[test]
@@ -428,7 +428,7 @@ fn supporters_name_their_rival_and_have_the_color_of_its_term_or_ballot() {
                 screen(&mut app, size)
             );
         }
-        let diagram = &lab(&app).cache.diagram;
+        let diagram = &lab(&app).run.cache().diagram;
         let hue_from =
             |index: usize| diagram.messages.iter().find(|it| it.from.index() == index).unwrap().hue;
         assert_eq!([0, 4].map(hue_from), [diagram.cards[4].hue; 2], "{cluster}");

@@ -195,7 +195,8 @@ fn a_long_log_looks_the_same_after_single_steps_as_when_it_is_opened_there() {
     for _ in 0..45 {
         press(&mut app, "space");
         let lab = lab(&app);
-        let (kept, fresh) = (&lab.cache.overview, overview::at(lab.session.history(), lab.cache.moment));
+        let (kept, fresh) =
+            (&lab.run.cache().overview, overview::at(lab.run.session().history(), lab.run.cache().moment));
         assert_eq!((&kept.summary, &kept.table), (&fresh.summary, &fresh.table));
 
         // The lab may track a later entry, if its words are about that one.

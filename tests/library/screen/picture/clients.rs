@@ -112,7 +112,7 @@ fn a_client_sends_a_request_that_was_not_sent_before() {
         ("two-phase-commit", &[], "n2-=30 n3+=30"),
         ("raft", &[], "x=1"),
     ] {
-        assert_eq!(lab(&app(session(protocol, &[], lines), Language::En)).next_value(), next);
+        assert_eq!(lab(&app(session(protocol, &[], lines), Language::En)).run.next_value(), next);
     }
 }
 

@@ -29,7 +29,8 @@ fn repeated_messages_are_folded_and_the_election_stays_in_view() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_arrow_keys_reach_every_folded_message_and_it_is_drawn() {
     let mut app = resent();
-    let mut waiting: Vec<_> = lab(&app).facts.messages.iter().map(|flight| flight.message.id()).collect();
+    let mut waiting: Vec<_> =
+        lab(&app).run.facts().messages.iter().map(|flight| flight.message.id()).collect();
     for _ in 0..waiting.len() + 6 {
         press(&mut app, "↓");
         let Some(Target::Message(id)) = lab(&app).selection.event else { continue };

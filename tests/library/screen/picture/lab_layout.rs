@@ -36,13 +36,13 @@ fn the_timeline_opens_and_closes_from_the_menu() {
 fn each_heading_says_what_it_means() {
     let mut app = led(&["request n1 x"]);
     press(&mut app, "tab tab");
-    for column in lab(&app).cache.overview.table.columns.clone() {
+    for column in lab(&app).run.cache().overview.table.columns.clone() {
         let about = app.catalog().format(&column.description);
         assert!(screen(&mut app, WIDE).contains(&about), "{about}");
         press(&mut app, "↓");
     }
     click(&mut app, WIDE, "votedFor");
-    assert_eq!(lab(&app).cache.overview.table.columns[lab(&app).panes.heading()].id, "vote");
+    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).panes.heading()].id, "vote");
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn a_run_begins_with_logs_from_a_form() {
         assert!(screen(&mut app, size).contains("Start from given logs"));
     }
     press(&mut app, "enter");
-    let facts = &lab(&app).facts;
+    let facts = lab(&app).run.facts();
     let length = |node: usize| facts.nodes[node].log().unwrap().last_index();
     assert_eq!((length(0), length(1), facts.step), (3, 3, 0));
     // After an error, the form stays open.
@@ -62,7 +62,7 @@ fn a_run_begins_with_logs_from_a_form() {
     press(&mut app, "` 1` enter");
     assert!(app.screens.overlay().is_some() && screen(&mut app, WIDE).contains("never decrease"));
     press(&mut app, "esc `:switch run-1` enter");
-    assert_eq!(lab(&app).facts.leaders().count(), 1);
+    assert_eq!(lab(&app).run.facts().leaders().count(), 1);
 }
 
 #[test]
@@ -131,7 +131,7 @@ fn another_protocol_can_follow_a_lesson() {
     for entry in PROTOCOLS {
         press(&mut app, &format!("`:cluster {} nodes=4` enter", entry.profile.name));
         press(&mut app, "c enter space space v enter w enter v enter");
-        assert_eq!(lab(&app).facts.profile.name, entry.profile.name);
+        assert_eq!(lab(&app).run.facts().profile.name, entry.profile.name);
         for size in SIZES {
             let _ = screen(&mut app, size);
         }
@@ -184,7 +184,7 @@ fn a_deletion_is_reported_with_the_entry_that_replaces_it() {
 #[test]
 fn questions_start_with_the_violation_and_assume_nothing_false() {
     let mut app = typed(&["break vote-for-all", "fire n1 election", "fire n2 election", "settle"]);
-    assert!(!lab(&app).facts.safety.violations.is_empty());
+    assert!(!lab(&app).run.facts().safety.violations.is_empty());
     press(&mut app, "w");
     let menu = column(&app);
     assert!(menu.contains("Ask why ▸1  Why was “Election Safety” violated?"), "{menu}");
@@ -213,7 +213,7 @@ fn the_logs_of_an_exam_paper_come_with_who_can_win() {
     }
     let shown = |view: &str| {
         let view = LocatedText { text: view.into(), column: 1 };
-        lab(&app).session.show(Some(&view), Language::En.catalog()).unwrap()
+        lab(&app).run.session().show(Some(&view), Language::En.catalog()).unwrap()
     };
     assert!(shown("leaders").starts_with("n1 has been the leader of term 4"), "{}", shown("leaders"));
 }

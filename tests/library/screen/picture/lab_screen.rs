@@ -204,7 +204,7 @@ fn space_always_advances() {
             opened(&format!("cluster {} nodes=2; crash n1; crash n2", entry.profile.name), Language::En);
         for step in 3..30 {
             update::key(&mut app, crossterm::event::KeyCode::Char(' ').into());
-            assert_eq!(lab(&app).facts.step, step, "{}", entry.profile.name);
+            assert_eq!(lab(&app).run.facts().step, step, "{}", entry.profile.name);
         }
     }
 }
@@ -213,10 +213,10 @@ fn space_always_advances() {
 fn space_alone_decides_a_value_and_the_saved_run_replays() {
     let mut app = opened("cluster paxos nodes=3", Language::En);
     press(&mut app, "space*15");
-    assert!(lab(&app).facts.nodes.iter().all(|node| node.status.activity == Activity::Decided));
-    let script = lab(&app).session.script();
+    assert!(lab(&app).run.facts().nodes.iter().all(|node| node.status.activity == Activity::Decided));
+    let script = lab(&app).run.session().script();
     let replayed = session("raft", &[], &script.lines().collect::<Vec<_>>());
-    assert_eq!(replayed.cluster().fingerprint(), lab(&app).session.cluster().fingerprint());
+    assert_eq!(replayed.cluster().fingerprint(), lab(&app).run.session().cluster().fingerprint());
 }
 
 #[test]

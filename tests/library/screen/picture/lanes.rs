@@ -34,7 +34,7 @@ fn messages_by_row<'a>(app: &'a App, map: &Map) -> BTreeMap<u16, Vec<&'a ShownMe
     for (id, area) in &map.labels {
         rows.entry(area.y)
             .or_default()
-            .push(lab(app).cache.diagram.messages.iter().find(|it| it.id == id.0).unwrap());
+            .push(lab(app).run.cache().diagram.messages.iter().find(|it| it.id == id.0).unwrap());
     }
     rows
 }
@@ -103,7 +103,7 @@ fn is_cut_from(text: &str, label: &str, ellipsis: &str) -> bool {
 #[test]
 fn an_ellipsis_excuses_only_what_is_cut_from_the_label() {
     let app = crate::screen::harness::home_lab("raft", "<elect-leader> → c `x=12345` enter");
-    let message = &lab(&app).cache.diagram.messages[0];
+    let message = &lab(&app).run.cache().diagram.messages[0];
     for (row, is_right) in [
         ("● Append x=12345 ···▷", true),
         ("● Append x=12… ···▷", true),
@@ -143,20 +143,20 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
     let case = format!("{case}\n{}", map.whole());
     let counted = |key: &str, count: usize| app.catalog().fill(key, &[("count", count.into())]);
 
-    assert_eq!(map.cards.len(), lab(app).facts.nodes.len(), "{case}");
+    assert_eq!(map.cards.len(), lab(app).run.facts().nodes.len(), "{case}");
     for (index, (node, card)) in map.cards.iter().enumerate() {
         let mut others = map.cards[..index].iter().map(|it| it.1).chain(map.labels.iter().map(|it| it.1));
         assert!(others.all(|other| !other.intersects(*card)), "{node} is covered: {case}");
         assert!(map.text(*card).contains(&node.to_string()), "{node} has no name: {case}");
     }
 
-    let mut hidden = lab(app).facts.messages.len();
+    let mut hidden = lab(app).run.facts().messages.len();
     for (y, messages) in messages_by_row(app, map) {
         let text = map.text(Rect { y, height: 1, ..map.area });
         hidden -= messages.len() * folded_rows(&text);
 
         // Of two copies with one number, only one may be delayed.
-        let copies = |id: u64| lab(app).cache.diagram.messages.iter().filter(move |copy| copy.id == id);
+        let copies = |id: u64| lab(app).run.cache().diagram.messages.iter().filter(move |copy| copy.id == id);
         assert!(
             messages.iter().all(|it| it.label.key == messages[0].label.key),
             "{text} has unlike messages: {case}"
@@ -216,7 +216,7 @@ fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
 
                 let lab = app.screens.lab_mut().unwrap();
                 lab.panes.show_timeline(random.below(4) == 0);
-                lab.selection.event = random.pick(&lab.pending_events());
+                lab.selection.event = random.pick(&lab.run.pending_events());
                 // On a lower screen, the inspector replaces the lanes.
                 lab.panes.show_inspector(size.1 >= 24 && random.below(4) == 0);
                 let map = map(&mut app, size);
@@ -280,14 +280,14 @@ fn each_message_of_a_shared_row_can_be_clicked_and_dropped() {
     press(&mut app, "↓");
     let Some(Target::Message(selected)) = lab(&app).current_event() else { panic!("no message is selected") };
     press(&mut app, "d");
-    assert!(lab(&app).in_flight(selected).is_none() && lab(&app).facts.messages.len() == 7);
+    assert!(lab(&app).run.in_flight(selected).is_none() && lab(&app).run.facts().messages.len() == 7);
     assert!(lanes(&mut app).contains('╳'));
 }
 
 #[test]
 fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
     let mut app = led(&["request n1 a", "duplicate n1>n2", "duplicate n1>n3", "request n1 b"]);
-    let mut unvisited = lab(&app).pending_events();
+    let mut unvisited = lab(&app).run.pending_events();
     for _ in 0..unvisited.len() {
         press(&mut app, "↓");
         unvisited.retain(|target| Some(*target) != lab(&app).current_event());
@@ -307,11 +307,11 @@ fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
 #[test]
 fn a_label_travels_along_its_arrow_during_playback() {
     let mut app = led(&["request n1 a", "drop n1>n2"]);
-    let last = lab(&app).facts.messages.iter().max_by_key(|flight| flight.due).unwrap().message.id();
+    let last = lab(&app).run.facts().messages.iter().max_by_key(|flight| flight.due).unwrap().message.id();
     press(&mut app, "+ p");
 
     let mut columns = Vec::new();
-    while lab(&app).in_flight(last).is_some() {
+    while lab(&app).run.in_flight(last).is_some() {
         let map = map(&mut app, (80, 30));
         let row = map.text(map.labels.iter().find(|(id, _)| *id == last).unwrap().1);
         let (behind, ahead) = row.split_once("Append").unwrap();

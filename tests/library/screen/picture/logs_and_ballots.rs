@@ -242,7 +242,7 @@ fn the_loss_of_a_confirmed_write_is_never_hidden() {
         let mut app = open(&script, language);
         app.theme = Theme::new(ThemeName::Dark, Depth::None, random.below(2) == 0);
 
-        let loss = lab(&app).cache.overview.table.grid.observations[0].clone();
+        let loss = lab(&app).run.cache().overview.table.grid.observations[0].clone();
         let text = language.catalog().format(&loss.text);
         assert!(loss.tone == Tone::Bad && text.contains("y=7"), "{text}");
         for size in [(80, 24), (80 + random.below(120) as u16, 24 + random.below(30) as u16)] {

@@ -49,7 +49,7 @@ fn assert_rows(app: &mut App, texts: &[&str]) {
 
 /// The number of arrows in each row that the last key has added to.
 fn new_rows(app: &App) -> Vec<usize> {
-    let trail = &lab(app).cache.trail;
+    let trail = &lab(app).run.cache().trail;
     trail.rows.iter().filter(|row| row.is_after(trail.recent_after)).map(|row| row.arrows.len()).collect()
 }
 
@@ -93,7 +93,7 @@ fn an_exported_trail_keeps_the_crash_in_its_place() {
     let app = after("P →*3 space k →", WIDE);
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("run.synod");
-    std::fs::write(&file, lab(&app).session.script()).unwrap();
+    std::fs::write(&file, lab(&app).run.session().script()).unwrap();
 
     let arguments = ["--lang", "en", "diagram", "--phases"];
     let output = isolated_command(env!("CARGO_BIN_EXE_synod")).args(arguments).arg(file).output();
@@ -113,7 +113,7 @@ fn one_broadcast_is_finished_before_the_next() {
 fn slots_that_are_written_at_once_need_no_catching_up() {
     let app = five_nodes("multi-paxos", "W →*5 W W W W →*6");
     assert!(holds(&app, "nodes|map(attribute='last_applied')|min == 5"));
-    assert!(!lab(&app).session.script().contains("learn"));
+    assert!(!lab(&app).run.session().script().contains("learn"));
 }
 
 #[test]
@@ -144,10 +144,10 @@ fn heartbeats_and_their_replies_share_a_row_among_other_messages() {
 #[test]
 fn space_delivers_a_message_before_a_heartbeat_timer_doubles_it() {
     let mut app = after("R →*4 W → → W → → W", WIDE);
-    assert_matches!(lab(&app).session.cluster().next_event(), Some((Event::Timeout(..), _)));
+    assert_matches!(lab(&app).run.session().cluster().next_event(), Some((Event::Timeout(..), _)));
 
     press(&mut app, "space");
-    assert_matches!(lab(&app).session.history().last_step().unwrap().event, Event::Deliver(_));
+    assert_matches!(lab(&app).run.session().history().last_step().unwrap().event, Event::Deliver(_));
 }
 
 #[test]
@@ -201,11 +201,11 @@ fn the_count_of_rejections_is_that_of_the_run() {
     let mut app = after("R →*4 x 6", WIDE);
     let mut reports = 0;
     for _ in 0..12 {
-        let first = lab(&app).facts.step as usize;
+        let first = lab(&app).run.facts().step as usize;
         press(&mut app, "→");
         let Some(Notice::Report(text)) = &lab(&app).notice else { continue };
 
-        let history = lab(&app).session.history();
+        let history = lab(&app).run.session().history();
         let mut cluster = history.initial_cluster();
         let mut rejections = std::collections::BTreeSet::new();
         for (index, moment) in history.path(history.cursor()).into_iter().enumerate() {
@@ -231,9 +231,9 @@ fn an_action_of_the_user_makes_rejections_worth_a_stop_again() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_replay_stops_at_every_rejection() {
     let mut app = after(&format!("{EIGHT_BEHIND} →*5"), NARROW);
-    let end = lab(&app).facts.step;
+    let end = lab(&app).run.facts().step;
     press(&mut app, "←*12 →");
-    assert_eq!(lab(&app).facts.step, end - 11);
+    assert_eq!(lab(&app).run.facts().step, end - 11);
     assert_eq!(presses_until(&mut app, "n2.next_index.n5 == 2"), 11);
 }
 
@@ -244,8 +244,8 @@ fn playback_stops_at_every_rejection() {
     let mut seen = std::collections::BTreeSet::new();
     while !holds(&app, "n5.log|length == 9") {
         // `holds` replays the run, so it is asked only once about each step that playback stops at.
-        let shown_step = lab(&app).facts.step;
-        while lab(&app).facts.step == shown_step {
+        let shown_step = lab(&app).run.facts().step;
+        while lab(&app).run.facts().step == shown_step {
             assert!(lab(&app).clock.playing);
             app.tick(Duration::from_millis(200));
         }

@@ -168,14 +168,14 @@ fn tracker_and_table_agree_with_the_facts() {
         let steps = run.facts().step.min(by_tier(20, 120));
         let mut app = app(run, Language::En);
         let lab = app.screens.lab_mut().unwrap();
-        lab.run(ScriptCommand::Back(1));
-        lab.run(ScriptCommand::Forward(1));
-        let after_jump = lab.cache.trail.rows.clone();
-        lab.run(ScriptCommand::Back(steps));
+        lab.run_command(ScriptCommand::Back(1));
+        lab.run_command(ScriptCommand::Forward(1));
+        let after_jump = lab.run.cache().trail.rows.clone();
+        lab.run_command(ScriptCommand::Back(steps));
         for _ in 0..steps {
-            lab.run(ScriptCommand::Forward(1));
+            lab.run_command(ScriptCommand::Forward(1));
         }
-        assert_eq!(after_jump, lab.cache.trail.rows, "{name} {seed}");
+        assert_eq!(after_jump, lab.run.cache().trail.rows, "{name} {seed}");
     }
 }
 

@@ -25,11 +25,11 @@ fn english(texts: &[UiText]) -> String {
 }
 
 fn hint(app: &App) -> String {
-    english(lab(app).cache.hint.as_slice())
+    english(lab(app).hint.as_slice())
 }
 
 fn explanation(app: &App) -> String {
-    english(&lab(app).explanation_texts())
+    english(&lab(app).run.explanation_texts())
 }
 
 fn shown(app: &mut App) -> String {
@@ -37,7 +37,7 @@ fn shown(app: &mut App) -> String {
 }
 
 fn printed(app: &App, view: &str) -> String {
-    lab(app).session.show(Some(&LocatedText { text: view.into(), column: 1 }), app.catalog()).unwrap()
+    lab(app).run.session().show(Some(&LocatedText { text: view.into(), column: 1 }), app.catalog()).unwrap()
 }
 
 /// Plays phases until a round stalls, and returns the notice.
@@ -48,18 +48,18 @@ fn stall(app: &mut App) -> String {
             return english(&Vec::from_iter(stall.texts().cloned()));
         }
     }
-    panic!("no round stalls:\n{}", lab(app).session.script());
+    panic!("no round stalls:\n{}", lab(app).run.session().script());
 }
 
 /// The answer to the first question of `w` that contains these words.
 fn answer(app: &App, words: &str) -> String {
     let lab = lab(app);
-    let history = lab.session.history();
-    let focus = Focus { first_step: lab.facts.step, node: lab.selection.node, message: None };
+    let history = lab.run.session().history();
+    let focus = Focus { first_step: lab.run.facts().step, node: lab.selection.node, message: None };
 
-    let questions = question::all(history, &lab.facts, focus);
+    let questions = question::all(history, lab.run.facts(), focus);
     let asked = questions.iter().find(|question| app.catalog().format(&question.text).contains(words));
-    english(&asked.expect(words).answer(&mut CausalHistory::new(history), &lab.facts).sentences)
+    english(&asked.expect(words).answer(&mut CausalHistory::new(history), lab.run.facts()).sentences)
 }
 
 #[track_caller]
@@ -112,8 +112,10 @@ fn check_standing(fault: &str, in_notice: &str, in_answer: &str) {
         assert_says(&notice, in_notice);
         assert_says(&notice, "n3 is down.");
 
-        let said =
-            answer(&app, if lab(&app).facts.clients.is_empty() { "no leader" } else { "still waiting" });
+        let said = answer(
+            &app,
+            if lab(&app).run.facts().clients.is_empty() { "no leader" } else { "still waiting" },
+        );
         assert_says(&said, in_answer);
         assert_says(&said, "n3 has been down");
         assert!(!(notice + &said).contains("n4"), "{cluster}: {said}");
@@ -238,7 +240,10 @@ fn a_candidate_has_not_lost_while_its_winning_vote_is_in_flight() {
     assert!(!shown(&mut after("raft", overtaken)).contains("lost:"));
 
     let app = after("raft", &format!("{overtaken}; drop n2>n1 vote-reply"));
-    assert_matches!(lab(&app).cache.overview.rounds[0].state, synod::model::overview::RoundState::Stuck(_));
+    assert_matches!(
+        lab(&app).run.cache().overview.rounds[0].state,
+        synod::model::overview::RoundState::Stuck(_)
+    );
 }
 
 #[test]
@@ -307,7 +312,7 @@ fn a_value_that_a_faulty_leader_decides_alone_is_not_called_chosen() {
 fn requests_that_the_logs_cannot_tell_apart_share_a_round() {
     let mut app = after("active", "kill n3; write n1 x=1; settle; restart n3; write n2 x=1; settle");
     assert_eq!(stall(&mut app), "x=1 was requested 2 times, but n3 has applied it less often.");
-    assert_eq!(lab(&app).cache.overview.rounds.len(), 1);
+    assert_eq!(lab(&app).run.cache().overview.rounds.len(), 1);
 }
 
 #[test]
@@ -318,7 +323,7 @@ fn a_second_write_with_the_same_number_can_be_confirmed_too() {
 
 /// The text below the last column of the table.
 fn last_total(app: &App) -> String {
-    let (text, _) = lab(app).cache.overview.table.grid.columns.last().unwrap().footer.clone().unwrap();
+    let (text, _) = lab(app).run.cache().overview.table.grid.columns.last().unwrap().footer.clone().unwrap();
     english(&[text])
 }
 
@@ -372,7 +377,7 @@ fn the_hint_offers_to_heal_a_slow_link() {
     let mut app = after("raft", &format!("{ELECTED}; slow n1>n2 400ms"));
     assert_says(&hint(&app), "Some links are slow");
     press(&mut app, "x enter");
-    assert!(lab(&app).facts.slow_links.is_empty());
+    assert!(lab(&app).run.facts().slow_links.is_empty());
 }
 
 #[test]

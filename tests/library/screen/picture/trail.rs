@@ -18,7 +18,7 @@ const RESTARTED: &str = "→*4 c enter k r";
 const BLANK_ROWS: usize = 5;
 
 fn row_count(app: &App) -> usize {
-    lab(app).cache.trail.rows.len()
+    lab(app).run.cache().trail.rows.len()
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn a_paxos_round_takes_five_rows_and_a_failover_eight() {
 fn of_the_futile_elections_of_a_minority_the_latest_are_drawn_and_the_others_counted() {
     for time_passes in ["`:run 3s` enter", "→*20"].thin(2) {
         let mut app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
-        let history = lab(&app).session.history();
+        let history = lab(&app).run.session().history();
         let lines = history
             .path(history.cursor())
             .into_iter()
@@ -108,7 +108,7 @@ fn assert_shows_ignored_replies(app: &mut App) {
         text.contains("◀─ success ─────●") && text.contains("n1 ignores n2's, n3's, n4's and n5's"),
         "{text}"
     );
-    assert_eq!(lab(app).cache.trail.rows.last().unwrap().arrows.len(), 4);
+    assert_eq!(lab(app).run.cache().trail.rows.last().unwrap().arrows.len(), 4);
 }
 
 #[test]
@@ -128,7 +128,7 @@ fn the_replies_to_a_restarted_leader_arrive_in_a_phase_of_their_own_and_keep_the
 #[test]
 fn playback_shows_the_replies_to_a_restarted_leader() {
     let mut app = home_lab("raft", &format!("{RESTARTED} → f `automatic writes` enter p"));
-    while !lab(&app).facts.messages.is_empty() {
+    while !lab(&app).run.facts().messages.is_empty() {
         assert!(lab(&app).clock.playing);
         app.tick(Duration::from_millis(50));
     }
@@ -144,7 +144,7 @@ fn a_timeout_that_the_user_has_forced_is_never_folded() {
 #[test]
 fn only_the_rows_of_the_last_key_are_recent() {
     let recent = |app: &App| -> Vec<bool> {
-        let trail = &lab(app).cache.trail;
+        let trail = &lab(app).run.cache().trail;
         trail.rows.iter().map(|row| row.is_after(trail.recent_after)).collect()
     };
     let mut app = home_lab("paxos", "→*4");

@@ -49,7 +49,7 @@ fn the_elections_of_a_member_among_non_members_are_folded() {
         "raft nodes=5 option=members=3 seed=1; fire n1 election; settle; partition n1,n2 | n3,n4,n5; run 3s",
     );
     row_with(&mut app, &["earlier"]);
-    assert!(lab(&app).cache.trail.rows.len() < 8);
+    assert!(lab(&app).run.cache().trail.rows.len() < 8);
 }
 
 #[test]
@@ -118,7 +118,7 @@ fn a_story_tags_the_row_in_which_the_correct_rule_would_act() {
 fn a_message_keeps_its_color_when_its_sender_follows_another_leader() {
     let hue_after = |script: &str| {
         let app = open(script);
-        let facts = &lab(&app).facts;
+        let facts = lab(&app).run.facts();
         let show = Visibility { terms: false, ..Visibility::all(facts.profile, facts.config.nodes) };
         let reply =
             facts.messages.iter().find(|flight| flight.message.kind().script_name == "append-reply").unwrap();

@@ -95,14 +95,14 @@ impl Audit {
     fn check(&mut self, app: &mut App, size: (u16, u16)) {
         let area = Rect::new(0, 0, size.0, size.1);
         let text = screen(app, size);
-        let case = format!("{size:?}\n{}{text}", lab(app).session.script());
+        let case = format!("{size:?}\n{}{text}", lab(app).run.session().script());
         let layout = layout(app, area);
         check_regions(&layout, area, &case);
 
         let map = map(app, size);
         lanes::check(app, &map, &mut self.lanes, &case);
 
-        if let Some(violation) = lab(app).facts.safety.violations.last() {
+        if let Some(violation) = lab(app).run.facts().safety.violations.last() {
             let sentence = describe::violation(violation, app.catalog());
             let sentence = without_blanks(&app.theme.ascii_fallback(&sentence));
             assert!(without_blanks(&text).contains(&sentence), "the violation is cut: {case}");
@@ -110,7 +110,7 @@ impl Audit {
         }
 
         // A lost write or a stale read has no entry to stand beside. Further ones may only be counted.
-        let observations = &lab(app).cache.overview.table.grid.observations;
+        let observations = &lab(app).run.cache().overview.table.grid.observations;
         if let Some(lost) = observations.iter().find(|it| it.nodes.is_empty()) {
             let forms = [lost.text.key.to_string(), format!("{}-short", lost.text.key)];
             let mut sentences = forms.iter().map(|key| app.catalog().fill(key, &lost.text.arguments));
@@ -128,7 +128,8 @@ impl Audit {
         let hint = Rect { y: layout.hint.y + borrowed, height: layout.hint.height - borrowed, ..layout.hint };
 
         // So do words that name messages which the trail lacks, if they need it.
-        let names_messages = lab(app).explanation_texts().iter().any(|text| text.key.starts_with("undrawn."));
+        let names_messages =
+            lab(app).run.explanation_texts().iter().any(|text| text.key.starts_with("undrawn."));
         let usual = self.last.as_ref().map_or(explanation, |earlier| earlier.words[0]);
         let has_borrowed = names_messages && explanation.height == usual.height + 1;
         let explanation = if has_borrowed { below(explanation, 1) } else { explanation };
@@ -139,8 +140,8 @@ impl Audit {
             words: [explanation, hint],
             cards: map.cards.iter().map(|(_, card)| *card).collect(),
             logs: layout.logs,
-            ballots: if lab(app).facts.profile.liveness.is_single_decree {
-                lab(app).cache.overview.table.grid.len
+            ballots: if lab(app).run.facts().profile.liveness.is_single_decree {
+                lab(app).run.cache().overview.table.grid.len
             } else {
                 0
             },

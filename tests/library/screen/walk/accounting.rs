@@ -18,7 +18,7 @@ pub const RULES: &[Rule] = &[
 
 /// Playback skips ahead on purpose, and the picture of a story has no messages in flight.
 fn flights_are_accounted_for(frame: &Frame<'_>) -> Verdict {
-    if frame.lab.clock.has_played || frame.lab.story().is_some() {
+    if frame.lab.clock.has_played || frame.lab.run.story().is_some() {
         return None;
     }
 
@@ -72,12 +72,13 @@ fn denies_commit(text: &str) -> bool {
 fn nodes_only_mark(frame: &Frame<'_>) -> Verdict {
     let catalog = frame.app.catalog();
     let screen = frame.whole_text();
-    if frame.lab.facts.profile.name != RAFT || !screen.contains(catalog.get("observed.committed-short")) {
+    if frame.lab.run.facts().profile.name != RAFT || !screen.contains(catalog.get("observed.committed-short"))
+    {
         return None;
     }
 
     // Finding the questions is slow, so they are read only above a commit that no node has marked.
-    let remarks = &frame.lab.cache.overview.table.grid.observations;
+    let remarks = &frame.lab.run.cache().overview.table.grid.observations;
     let mut questions = Vec::new();
     if remarks.iter().any(|remark| has_key(&remark.text, "observed.committed")) {
         let menu = Menu::new(MenuKind::Why, frame.lab, Language::En);

@@ -20,7 +20,7 @@ pub const RULES: &[Rule] = &[
 
 /// The remark about two majorities, with the columns from its earlier ballot to its later one that are drawn as bands.
 fn overlap<'a>(frame: &Frame<'a>) -> Option<(&'a Observation, Vec<&'a GridColumn>)> {
-    let grid = &frame.lab.cache.overview.table.grid;
+    let grid = &frame.lab.run.cache().overview.table.grid;
     let remark = grid.observations.iter().find(|it| has_key(&it.text, "observed.in-both"))?;
     let [Datum::Ballot(earlier), Datum::Ballot(later)] =
         ["earlier", "later"].map(|it| argument(&remark.text, it))

@@ -66,7 +66,7 @@ fn arrivals_are_drawn(frame: &Frame<'_>) -> Verdict {
 }
 
 fn heartbeat_replies_stand_apart(frame: &Frame<'_>) -> Verdict {
-    let verdicts = frame.lab.cache.trail.rows.iter().filter_map(|row| {
+    let verdicts = frame.lab.run.cache().trail.rows.iter().filter_map(|row| {
         let mut messages = row.steps.iter().filter_map(|number| frame.step(*number).message());
         let is_background = |reply| answers_heartbeat(reply, frame);
         messages.clone().any(is_background).then(|| messages.all(is_background))

@@ -9,7 +9,6 @@ use crate::screen::driver::press;
 use crate::screen::harness::{lab, render};
 use ratatui::buffer::Buffer;
 use ratatui::style::Style;
-use std::sync::Arc;
 use synod::model::overview::ReplyBoxesState;
 
 /// Overwrites every occurrence of an ASCII text.
@@ -30,8 +29,8 @@ fn verdict(check: fn(&Frame<'_>) -> Verdict, old: &str, new: &str) -> Verdict {
 
     let mut buffer = render(&mut app);
     replace(&mut buffer, old, new);
-    let mut run = RawRun::new(lab(&app).session.history());
-    run.follow(lab(&app).session.history());
+    let mut run = RawRun::new(lab(&app).run.session().history());
+    run.follow(lab(&app).run.session().history());
     check(&Frame::new(&app, buffer, &run, &before))
 }
 
@@ -58,8 +57,8 @@ fn a_dim_row_for_a_change_of_the_last_key_is_false() {
 
     // This frame takes both keys for one.
     let buffer = render(&mut app);
-    let mut run = RawRun::new(lab(&app).session.history());
-    run.follow(lab(&app).session.history());
+    let mut run = RawRun::new(lab(&app).run.session().history());
+    run.follow(lab(&app).run.session().history());
     assert_eq!(trail::brightness_is_true(&Frame::new(&app, buffer, &run, &start)), Some(false));
 }
 
@@ -71,12 +70,12 @@ fn a_ballot_that_awaits_lost_promises_is_false() {
         let before = Shown::by(lab(&app));
         press(&mut app, "d");
 
-        let overview = Arc::make_mut(&mut app.screens.lab_mut().unwrap().cache.overview);
+        let overview = app.screens.lab_mut().unwrap().run.forge_overview();
         overview.rounds[0].reply_boxes.as_mut().unwrap().state = state;
 
         let buffer = render(&mut app);
-        let mut run = RawRun::new(lab(&app).session.history());
-        run.follow(lab(&app).session.history());
+        let mut run = RawRun::new(lab(&app).run.session().history());
+        run.follow(lab(&app).run.session().history());
         assert_eq!(tracker::refusals_decide(&Frame::new(&app, buffer, &run, &before)), Some(is_true));
     }
 }

@@ -14,9 +14,9 @@ use synod::model::{AnyEnvelope, Datum, Event, Facts, NodeFacts, NodeId, NodeSet,
 use synod::sim::history::History;
 use synod::sim::{Simulation, Step};
 use synod::tui::lab::Lab;
-use synod::tui::lab::cache::ShownTrail;
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
+use synod::tui::lab::run::cache::ShownTrail;
 
 /// A step, and how it changed its node.
 pub struct RawStep {
@@ -186,11 +186,11 @@ impl RawRun {
 impl Shown {
     pub fn by(lab: &Lab) -> Shown {
         Shown {
-            facts: lab.facts.clone(),
-            overview: lab.cache.overview.clone(),
-            words: lab.explanation_texts(),
-            hint: lab.cache.hint.clone(),
-            trail: lab.cache.trail.clone(),
+            facts: lab.run.facts().clone(),
+            overview: lab.run.cache().overview.clone(),
+            words: lab.run.explanation_texts(),
+            hint: lab.hint.clone(),
+            trail: lab.run.cache().trail.clone(),
         }
     }
 
@@ -214,7 +214,7 @@ impl<'a> Frame<'a> {
             .map(|cell| cell.symbol().trim())
             .collect();
         let is_bold = |text: &UiText| bold.starts_with(&app.catalog().format(text).replace(' ', ""));
-        let outcome = lab.explanation_texts().into_iter().find(is_bold);
+        let outcome = lab.run.explanation_texts().into_iter().find(is_bold);
         Frame { app, lab, layout, buffer, steps: &run.steps, before, outcome }
     }
 
@@ -235,17 +235,17 @@ impl<'a> Frame<'a> {
     /// Whether playback has left the words as they were, after heartbeats that changed nothing.
     pub fn keeps_words(&self) -> bool {
         self.lab.clock.playing
-            && self.before.words == self.lab.explanation_texts()
+            && self.before.words == self.lab.run.explanation_texts()
             && self.new_steps().iter().all(|step| step.changes.is_empty())
     }
 
     /// The nodes whose agreement a node needs: its members, or else the acceptors, or else all.
     pub fn voters_of(&self, node: NodeId) -> NodeSet {
-        let facts = &self.lab.facts;
+        let facts = self.lab.run.facts();
         if let Some(Datum::Nodes(members)) = facts.nodes[node.index()].field("members") {
             return members;
         }
-        let script = self.lab.session.script();
+        let script = self.lab.run.session().script();
         let acceptors = script.split_once("acceptors=").and_then(|(_, rest)| rest[..1].parse().ok());
         NodeSet::full(acceptors.unwrap_or(facts.config.nodes))
     }
@@ -255,7 +255,7 @@ impl<'a> Frame<'a> {
     }
 
     pub fn in_flight(&self) -> impl Iterator<Item = &'a dyn AnyEnvelope> + use<'a> {
-        self.lab.facts.messages.iter().map(|flight| &*flight.message)
+        self.lab.run.facts().messages.iter().map(|flight| &*flight.message)
     }
 
     /// The text in an area, with a line for each row.

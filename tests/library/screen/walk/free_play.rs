@@ -69,11 +69,11 @@ impl Player {
     /// Presses `→` after a selection. This comes last, so that each seed keeps the screens for which it was noted.
     fn play_selected_messages(&mut self) {
         for _ in 0..SELECTIONS {
-            if lab(&self.user.app).facts.messages.len() < 2 {
+            if lab(&self.user.app).run.facts().messages.len() < 2 {
                 self.cause_fault();
                 self.make_move();
             }
-            let arrows = 1 + self.random.below(lab(&self.user.app).facts.messages.len().max(1));
+            let arrows = 1 + self.random.below(lab(&self.user.app).run.facts().messages.len().max(1));
             self.user.press(&format!("↓*{arrows} →"));
         }
         self.user.undo();
@@ -103,18 +103,18 @@ impl Player {
     }
 
     fn any_node(&mut self) -> NodeId {
-        self.random.one_of(&lab(&self.user.app).facts.nodes).id
+        self.random.one_of(&lab(&self.user.app).run.facts().nodes).id
     }
 
     fn request(&mut self) -> Option<String> {
-        let requests = lab(&self.user.app).facts.clients.newest_first();
+        let requests = lab(&self.user.app).run.facts().clients.newest_first();
         let open = requests.filter(|(_, request)| matches!(request.status, RequestStatus::Pending)).count();
         let to_any_node = format!("{} c", self.any_node().number());
         (open < MAX_OPEN_REQUESTS).then(|| self.random.one_of(&["c".into(), to_any_node]))
     }
 
     fn repair(&mut self) -> Option<String> {
-        let down = lab(&self.user.app).facts.down();
+        let down = lab(&self.user.app).run.facts().down();
         let mut repairs: Vec<String> = down.iter().map(|node| format!("{} r", node.number())).collect();
         if is_cut(&self.user.app) {
             repairs.push("x enter".into());
@@ -123,7 +123,7 @@ impl Player {
     }
 
     fn change_of_members(&mut self) -> Option<String> {
-        let members = lab(&self.user.app).session.members().ok().filter(|_| self.changes_members)?;
+        let members = lab(&self.user.app).run.session().members().ok().filter(|_| self.changes_members)?;
         let node = self.any_node();
         let verb = if members.contains(node) { "remove" } else { "promote" };
         Some(format!("`:{verb} {node}` enter"))

@@ -80,7 +80,7 @@ fn advice<'a>(frame: &Frame<'a>) -> Option<&'a UiText> {
         Some(Notice::Stall(stall)) => stall.texts().last(),
         Some(Notice::Info(text) | Notice::Hint(text)) => Some(text),
         Some(_) => None,
-        None => frame.lab.cache.hint.as_ref(),
+        None => frame.lab.hint.as_ref(),
     }
 }
 
@@ -90,7 +90,7 @@ fn advice_among<'a>(keys: &[&str], frame: &Frame<'a>) -> Option<&'a UiText> {
 
 /// Whether a majority is up and connected; `None` if the protocol needs none, or the nodes disagree on who votes.
 fn has_majority(frame: &Frame<'_>) -> Option<bool> {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let voters = frame.voters_of(facts.nodes[0].id);
     let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);
 
@@ -108,7 +108,8 @@ fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
 }
 
 fn is_stalled_for_good(frame: &Frame<'_>) -> bool {
-    frame.lab.session.cluster().next_event().is_none() && matches!(frame.lab.notice, Some(Notice::Stall(_)))
+    frame.lab.run.session().cluster().next_event().is_none()
+        && matches!(frame.lab.notice, Some(Notice::Stall(_)))
 }
 
 /// One key helps if it leads to a majority, or to a new round in a whole network.
@@ -126,7 +127,7 @@ fn stall_has_key(frame: &Frame<'_>) -> Verdict {
 
 /// In a whole network, one voter is as good as another. But a blocked transaction needs its coordinator.
 fn restarts_node_of_footer(frame: &Frame<'_>) -> Verdict {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     if !WITH_MAJORITIES.contains(&facts.profile.name) && matches!(frame.lab.notice, Some(Notice::Stall(_))) {
         return None;
     }
@@ -151,7 +152,7 @@ fn timer_is_explained_once(frame: &Frame<'_>) -> Verdict {
 
 fn surplus_has_all_nodes(frame: &Frame<'_>) -> Verdict {
     let hint = advice_among(&["hint.surplus", "hint.select-surplus", "phase.idle-surplus"], frame)?;
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let followers = named(hint, "other");
     let first = &facts.nodes[followers.iter().next()?.index()];
 

@@ -41,7 +41,7 @@ fn play(seed: u64) -> Findings {
 }
 
 fn make_move(user: &mut User, random: &mut Rng) {
-    let facts = &lab(&user.app).facts;
+    let facts = lab(&user.app).run.facts();
     let node = random.one_of(&facts.nodes).id.number();
     let leader = facts.nodes.iter().rfind(|node| node.up && node.status.activity == Activity::Leading);
 

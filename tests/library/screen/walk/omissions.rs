@@ -75,7 +75,7 @@ pub fn prints(text: &UiText, name: &str) -> bool {
 /// The sentences that are whole on the screen.
 pub fn sentences(frame: &Frame<'_>) -> Vec<UiText> {
     let shown = frame.text(area_of_words(frame)).replace([' ', '\n'], "");
-    let mut texts = frame.lab.explanation_texts();
+    let mut texts = frame.lab.run.explanation_texts();
     texts.retain(|text| shown.contains(&frame.app.catalog().format(text).replace(' ', "")));
     texts
 }
@@ -176,7 +176,7 @@ fn covers(text: &UiText, name: &str, position: u64) -> bool {
 
 /// That a slot had to wait for a gap is no part of the net change once its node has applied it.
 fn is_over(reason: &Reason, raw: &RawStep, frame: &Frame<'_>) -> bool {
-    let applied = raw.node().and_then(|node| frame.lab.facts.nodes[node.index()].field("last_applied"));
+    let applied = raw.node().and_then(|node| frame.lab.run.facts().nodes[node.index()].field("last_applied"));
     reason.rule.name == "hole"
         && applied.is_some_and(|applied| numbers(&applied) >= numbers(&reason.argument("slot")))
 }
@@ -184,7 +184,7 @@ fn is_over(reason: &Reason, raw: &RawStep, frame: &Frame<'_>) -> bool {
 /// Two rules with the same outcome may share a sentence.
 fn states_rule(text: &UiText, rule: &str, frame: &Frame<'_>) -> bool {
     let english = Language::En.catalog();
-    let outcome = format!("rule.{}.{rule}.outcome", frame.lab.facts.profile.name);
+    let outcome = format!("rule.{}.{rule}.outcome", frame.lab.run.facts().profile.name);
     text.key.split('.').nth(2) == Some(rule)
         || (english.has(&outcome) && english.get(&outcome) == english.get(&text.key))
 }
@@ -235,7 +235,7 @@ fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
         Some(Notice::Info(text)) => text.key.starts_with("notice.undone"),
         _ => false,
     };
-    let phase = frame.lab.phases.played.get(&frame.lab.cache.moment).filter(|_| has_count);
+    let phase = frame.lab.run.phases.played.get(&frame.lab.run.cache().moment).filter(|_| has_count);
     let is_counted = |raw: &RawStep| phase.is_some_and(|phase| raw.step.number < phase.steps[0].number);
     each(refusals, |raw| is_counted(raw) || sentences.iter().any(|text| tells_of(raw, text, frame)))
 }
@@ -279,12 +279,12 @@ fn notice_names_round(frame: &Frame<'_>) -> Verdict {
 
 fn notice_names_all(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
 
     let lists = stall.texts().filter(|text| has_key(text, "round.down") || has_key(text, "round.cut-off"));
     let verdicts = lists.filter_map(|text| {
         let owner = named(text, "node").iter().next()?;
-        let mut rounds = frame.lab.cache.overview.rounds.iter();
+        let mut rounds = frame.lab.run.cache().overview.rounds.iter();
         let round = rounds.rfind(|round| round.owner == Some(owner) && round.state != RoundState::Done)?;
         let slots = round.reply_boxes.as_ref().filter(|slots| slots.state != ReplyBoxesState::PhaseEnded)?;
 
@@ -332,7 +332,7 @@ fn wall_comes_first(frame: &Frame<'_>) -> Verdict {
     let sentences = sentences(frame);
     let losses = sentences.iter().filter(|text| has_key(text, "account.undeliverable.outcome"));
     each(losses, |text| {
-        let is_cut = |from| named(text, "to").iter().any(|to| frame.lab.facts.is_cut(from, to));
+        let is_cut = |from| named(text, "to").iter().any(|to| frame.lab.run.facts().is_cut(from, to));
         !named(text, "from").iter().any(is_cut)
     })
 }
@@ -345,7 +345,7 @@ fn aborts_are_presumed(frame: &Frame<'_>) -> Verdict {
         column.tiles[0].as_ref().is_some_and(|tile| has_key(&tile.text, "table.presumed-abort"))
     });
 
-    let words = frame.lab.explanation_texts();
+    let words = frame.lab.run.explanation_texts();
     each(presumed, |column| {
         words.iter().any(|text| {
             let is_about_it = argument(text, "transaction") == column.position.into();

@@ -32,10 +32,11 @@ pub const RULES: &[Rule] = &[
 
 /// The rounds of single-decree Paxos. Selecting a node can bring any of them into the tracker.
 fn ballots<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
-    let is_paxos = frame.lab.facts.profile.name == "paxos";
+    let is_paxos = frame.lab.run.facts().profile.name == "paxos";
     frame
         .lab
-        .cache
+        .run
+        .cache()
         .overview
         .rounds
         .iter()
@@ -60,7 +61,7 @@ fn has_own_phase(round: &TrackedRound, frame: &Frame<'_>) -> bool {
 }
 
 fn shows_dead_owner(round: &TrackedRound, frame: &Frame<'_>) -> bool {
-    let is_down = !frame.lab.facts.nodes[round.owner.unwrap().index()].up;
+    let is_down = !frame.lab.run.facts().nodes[round.owner.unwrap().index()].up;
     let has_messages = frame.in_flight().any(|message| is_of(round, message));
     match &round.state {
         RoundState::Stuck(why) if has_key(why, "tracker.down") => {
@@ -83,7 +84,7 @@ fn has_told_all(round: &TrackedRound, frame: &Frame<'_>) -> bool {
 
 /// One of the two rows may go to a ballot that is over, if the words are about it.
 fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let working = facts
         .nodes
         .iter()
@@ -98,7 +99,7 @@ fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
 
 /// Whether a majority has voted for a candidate without losing that vote, or would if its request arrived now.
 fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let term = facts.nodes[candidate.index()].epoch;
     let is_vote = |message: &dyn AnyEnvelope| {
         message.kind().script_name == "vote-reply"
@@ -110,7 +111,7 @@ fn can_win(candidate: NodeId, frame: &Frame<'_>) -> bool {
     let mut voters: NodeSet = replies.filter(|reply| is_vote(*reply)).map(|vote| vote.from()).collect();
 
     for request in frame.in_flight().filter(|it| it.kind().script_name == "vote" && it.from() == candidate) {
-        let mut cluster = frame.lab.session.cluster().fork();
+        let mut cluster = frame.lab.run.session().cluster().fork();
         for event in [Event::Heal(None), Event::Restart(request.to()), Event::Deliver(request.id())] {
             if cluster.apply(&event, facts.time).is_ok_and(|step| step.sent.iter().any(|it| is_vote(&**it))) {
                 voters.insert(request.to());
@@ -130,7 +131,8 @@ fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
     each(tracked(frame).filter(counts_votes), |round| {
         let candidate = round.owner.unwrap();
         let is_open = |request: &dyn AnyEnvelope| {
-            request.from() == candidate && frame.lab.facts.nodes[request.to().index()].epoch < request.epoch()
+            request.from() == candidate
+                && frame.lab.run.facts().nodes[request.to().index()].epoch < request.epoch()
         };
         match round.reply_boxes.as_ref().map(|slots| slots.state) {
             Some(ReplyBoxesState::Waiting) => frame.in_flight().any(is_open) || can_win(candidate, frame),
@@ -182,6 +184,7 @@ fn words_agree_on_election(frame: &Frame<'_>) -> Verdict {
     let beaten: NodeSet = tracked(frame).filter(is_beaten).filter_map(|round| round.owner).collect();
     let counts = frame
         .lab
+        .run
         .explanation_texts()
         .into_iter()
         .filter(|text| has_key(text, "rule.raft.votes-missing.outcome"));

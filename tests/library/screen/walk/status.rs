@@ -23,7 +23,7 @@ pub const RULES: &[Rule] = &[
         wall_has_no_count,
     ),
     rule("Band: a ballot is no longer preempted", &[PAXOS], |frame| {
-        let now = preempted(&frame.lab.cache.overview);
+        let now = preempted(&frame.lab.run.cache().overview);
         each(preempted(&frame.before.overview), |ballot| now.contains(&ballot))
     }),
     rule(
@@ -35,7 +35,7 @@ pub const RULES: &[Rule] = &[
 ];
 
 fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {
-    let [first, second] = &frame.lab.cache.overview.summary[..] else { return None };
+    let [first, second] = &frame.lab.run.cache().overview.summary[..] else { return None };
     let (first, second) = (&first.text, &second.text);
     let keys = [("status.leader", "node"), ("status.primary", "names")];
     let (_, name) = keys.into_iter().find(|(key, _)| has_key(second, key))?;
@@ -44,7 +44,8 @@ fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {
         Datum::Ballot(ballot) => ballot.round.into(),
         number => number.clone(),
     };
-    let epochs = named(second, name).iter().map(|node| frame.lab.facts.nodes[node.index()].status.epoch);
+    let epochs =
+        named(second, name).iter().map(|node| frame.lab.run.facts().nodes[node.index()].status.epoch);
     Some(epoch == epochs.max()?.into() && frame.shows(frame.layout.status, second))
 }
 
@@ -63,12 +64,12 @@ fn totals(row: Rect, frame: &Frame<'_>) -> Vec<usize> {
         let share = |count: usize| UiText::plain("lanes.share").with("count", count).with("all", *all);
         (0..=*all).any(|count| frame.shows(row, &share(count)))
     };
-    (1..=frame.lab.facts.nodes.len()).filter(has_total).collect()
+    (1..=frame.lab.run.facts().nodes.len()).filter(has_total).collect()
 }
 
 /// While nodes disagree on the members, no one number is right.
 fn wall_counts_voters(frame: &Frame<'_>) -> Verdict {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let row = wall_row(frame)?;
     let voters = frame.voters_of(facts.nodes[0].id);
     let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);
@@ -76,7 +77,7 @@ fn wall_counts_voters(frame: &Frame<'_>) -> Verdict {
 }
 
 fn wall_has_no_count(frame: &Frame<'_>) -> Verdict {
-    let row = wall_row(frame).filter(|_| !WITH_MAJORITIES.contains(&frame.lab.facts.profile.name))?;
+    let row = wall_row(frame).filter(|_| !WITH_MAJORITIES.contains(&frame.lab.run.facts().profile.name))?;
     let verdicts = ["map.majority-short", "map.minority-short", "map.half-short", "map.none-up"];
     Some(totals(row, frame).is_empty() && !verdicts.into_iter().any(|key| frame.shows(row, &key.into())))
 }
@@ -89,7 +90,7 @@ fn preempted(overview: &Overview) -> Vec<Ballot> {
 }
 
 fn tracker_agrees_with_bands(frame: &Frame<'_>) -> Verdict {
-    let preempted = preempted(&frame.lab.cache.overview);
+    let preempted = preempted(&frame.lab.run.cache().overview);
     let rows = tracked(frame).zip(frame.layout.tracker.rows());
     let of_preempted = rows.filter(|(round, _)| {
         preempted.iter().any(|ballot| argument(&round.title, "ballot") == (*ballot).into())
@@ -104,7 +105,7 @@ fn tracker_agrees_with_bands(frame: &Frame<'_>) -> Verdict {
 
 /// Only a remark on a lost value may stand in the lower edge.
 fn bands_are_inside(frame: &Frame<'_>) -> Verdict {
-    let grid = &frame.lab.cache.overview.table.grid;
+    let grid = &frame.lab.run.cache().overview.table.grid;
     let edge = frame.layout.logs.rows().next_back().filter(|_| frame.layout.table != frame.layout.logs)?;
     if grid.observations.iter().any(|remark| remark.nodes.is_empty() && frame.shows(edge, &remark.text)) {
         return None;

@@ -59,7 +59,8 @@ pub fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> 
 fn all_rounds<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
     frame
         .lab
-        .cache
+        .run
+        .cache()
         .overview
         .rounds
         .iter()
@@ -85,7 +86,7 @@ fn cause_of<'a>(reply: &dyn AnyEnvelope, frame: &Frame<'a>) -> Option<&'a dyn An
 
 /// The title of a request's round has this argument, unless its sender is no longer waiting for that round.
 fn open_subject(request: &dyn AnyEnvelope, frame: &Frame<'_>) -> Option<(&'static str, Datum)> {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let owner = &facts.nodes[request.from().index()];
     let is_current = |activity| owner.status.activity == activity && owner.status.epoch == request.epoch();
     let has_client = |index: &Datum| {
@@ -127,7 +128,7 @@ fn open_subject(request: &dyn AnyEnvelope, frame: &Frame<'_>) -> Option<(&'stati
 
 /// Whether the table has a node that still waits for the outcome of a transaction.
 fn is_undecided(number: &Datum, frame: &Frame<'_>) -> bool {
-    let columns = frame.lab.cache.overview.table.grid.columns.iter();
+    let columns = frame.lab.run.cache().overview.table.grid.columns.iter();
     let mut tiles =
         columns.filter(|it| *number == it.position.into()).flat_map(|it| it.tiles.iter().flatten());
     tiles.any(|tile| has_key(&tile.text, "table.open") || has_key(&tile.text, "table.voted-yes"))
@@ -145,13 +146,13 @@ fn follows_words(frame: &Frame<'_>) -> Verdict {
     // A rejection of entries belongs to a repair, and a dead follower has none.
     if message.kind().script_name == "append-reply"
         && is_refusal(message)
-        && frame.lab.facts.down().contains(message.from())
+        && frame.lab.run.facts().down().contains(message.from())
     {
         return None;
     }
 
-    let owner = if frame.lab.facts.profile.name == TWO_PHASE_COMMIT {
-        frame.lab.facts.nodes[0].id
+    let owner = if frame.lab.run.facts().profile.name == TWO_PHASE_COMMIT {
+        frame.lab.run.facts().nodes[0].id
     } else {
         request.from()
     };
@@ -273,8 +274,8 @@ pub fn refusals_decide(frame: &Frame<'_>) -> Verdict {
 
         let asks_once = match requests[0].kind().script_name {
             "prevote" => true,
-            "prepare" => frame.lab.facts.profile.name != TWO_PHASE_COMMIT,
-            "propose" => frame.lab.facts.profile.name == PAXOS,
+            "prepare" => frame.lab.run.facts().profile.name != TWO_PHASE_COMMIT,
+            "propose" => frame.lab.run.facts().profile.name == PAXOS,
             _ => false,
         };
         let is_lost = asks_once && has_lost_too_many;
@@ -319,7 +320,7 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
 /// A request that has only just been sent or answered is news, and may stand there instead. So may an older one that
 /// has no answer either.
 fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     let round = frame.lab.tracked_round().filter(|round| is_open(round))?;
     let node = round.owner?;
     let is_waiting = |request: &Request| matches!(request.status, RequestStatus::Pending);
@@ -346,7 +347,7 @@ fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
 }
 
 fn names_owner(frame: &Frame<'_>) -> Verdict {
-    let has_rivals = frame.lab.facts.leaders().count() > 1;
+    let has_rivals = frame.lab.run.facts().leaders().count() > 1;
     let of_entries = tracked(frame)
         .filter(|round| has_rivals && !is_repair(round) && argument(&round.title, "index").is_truthy());
     each(of_entries, |round| {

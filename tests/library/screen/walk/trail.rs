@@ -68,7 +68,7 @@ const ROWS_IN_VIEW: usize = 6;
 
 /// The index of each drawn step's row.
 pub fn places(frame: &Frame<'_>) -> BTreeMap<u64, usize> {
-    let rows = frame.lab.cache.trail.rows.iter().enumerate();
+    let rows = frame.lab.run.cache().trail.rows.iter().enumerate();
     rows.flat_map(|(index, row)| row.steps.iter().map(move |step| (*step, index))).collect()
 }
 
@@ -79,7 +79,7 @@ fn drawn<'a>(frame: &Frame<'a>) -> Vec<(&'a RawStep, usize)> {
 
 /// Whether a step may belong to a row that has left the top of the trail, or that a count of timeouts stands for.
 pub fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
-    let rows = &frame.lab.cache.trail.rows;
+    let rows = &frame.lab.run.cache().trail.rows;
     let is_above_top = rows.len() >= 48 && number < rows[16].steps[0];
     let next = rows.iter().find(|row| row.steps[0] > number);
     is_above_top || next.is_some_and(|row| row.earlier_timeouts > 0)
@@ -93,7 +93,7 @@ fn changes_are_drawn(frame: &Frame<'_>) -> Verdict {
 
 /// The bright rows claim to be the work of the last key.
 pub fn brightness_is_true(frame: &Frame<'_>) -> Verdict {
-    let is_bright = |number| number > frame.lab.cache.trail.recent_after;
+    let is_bright = |number| number > frame.lab.run.cache().trail.recent_after;
     let changes = frame.steps.iter().filter(|raw| !raw.changes.is_empty());
     each(changes, |raw| is_bright(raw.step.number) == (raw.step.number > frame.before.facts.step))
 }
@@ -115,7 +115,7 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
         }
     }
 
-    let rows = &frame.lab.cache.trail.rows;
+    let rows = &frame.lab.run.cache().trail.rows;
     let parts = frame.steps.iter().filter_map(|raw| {
         let message = raw.message()?;
         Some((raw, message, broadcasts.get(&(message.sent_in_step(), &raw.contents))?))
@@ -132,7 +132,7 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
 
 /// A mark's row has more than messages to dead nodes, if another of its messages arrives while those are still down.
 fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
-    let rows = &frame.lab.cache.trail.rows;
+    let rows = &frame.lab.run.cache().trail.rows;
     let places = places(frame);
     let verdicts = drawn(frame).into_iter().filter_map(|(raw, row)| {
         let cause = raw.delivered()?.sent_in_step();
@@ -203,7 +203,7 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
             overtakes || is_intervention(other) || (has_moved_on && other.node() == Some(message.from()))
         });
 
-        let mut arrows = frame.lab.cache.trail.rows[*row].arrows.iter();
+        let mut arrows = frame.lab.run.cache().trail.rows[*row].arrows.iter();
         is_late.then(|| arrows.any(|arrow| arrow.message.id == message.id().0 && arrow.is_sent_earlier))
     });
     each(verdicts, |is_hollow| is_hollow)
@@ -220,7 +220,7 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
         .iter()
         .filter(|raw| raw.step.drop_cause.is_none())
         .any(|raw| places.contains_key(&raw.step.number));
-    let rows = &frame.lab.cache.trail.rows;
+    let rows = &frame.lab.run.cache().trail.rows;
     let is_mark_in_view = |denial: &u64| {
         places
             .get(&frame.step(*denial).message().unwrap().sent_in_step())
@@ -243,7 +243,7 @@ fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
 
 fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
     let mut area = frame.layout.map;
-    area.height = area.height.min(frame.lab.cache.trail.rows.len() as u16 + 8);
+    area.height = area.height.min(frame.lab.run.cache().trail.rows.len() as u16 + 8);
     let picture = frame.text(area);
     // A line with `▾` has the clients. The label of a mark, which may be cut beside a wall, is no result.
     let ends_in_label = |line: &str| line.rsplit("  ").next().unwrap().contains(['◆', '◷', '⊗', '⊕', '■']);
@@ -259,7 +259,7 @@ fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
 fn ends_in_value(text: &str, frame: &Frame<'_>) -> bool {
     const LEAST_KEPT: usize = 4;
 
-    frame.lab.facts.clients.newest_first().any(|(_, request)| {
+    frame.lab.run.facts().clients.newest_first().any(|(_, request)| {
         let mut cuts = request.command.char_indices().skip(LEAST_KEPT);
         cuts.any(|(end, _)| text.ends_with(&request.command[..end]))
     })
@@ -267,26 +267,28 @@ fn ends_in_value(text: &str, frame: &Frame<'_>) -> bool {
 
 /// The lanes of more than five nodes may be too close for any label, and so may the walls of a partition.
 fn arrows_stay_arrows(frame: &Frame<'_>) -> Verdict {
-    let has_wall = frame.lab.cache.trail.rows.iter().any(|row| row.groups.len() > 1);
-    let has_room = frame.lab.facts.nodes.len() <= 5 && !has_wall;
+    let has_wall = frame.lab.run.cache().trail.rows.iter().any(|row| row.groups.len() > 1);
+    let has_room = frame.lab.run.facts().nodes.len() <= 5 && !has_wall;
     has_room.then(|| written_row(&frame.text(frame.layout.map)).is_none())
 }
 
 fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
     let lab = frame.lab;
-    let is_unhindered = lab.facts.slow_links.is_empty() && lab.session.cluster().loss_percent() == 0;
-    let has_message = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
-    let has_recorded_future = Timeline::of(lab.session.history()).moment(lab.facts.step + 1).is_some();
+    let is_unhindered =
+        lab.run.facts().slow_links.is_empty() && lab.run.session().cluster().loss_percent() == 0;
+    let has_message = lab.run.facts().messages.iter().any(|flight| lab.run.arrives(flight));
+    let has_recorded_future =
+        Timeline::of(lab.run.session().history()).moment(lab.run.facts().step + 1).is_some();
     if !is_unhindered || !has_message || lab.selection.event.is_some() || has_recorded_future {
         return None;
     }
 
-    let selected = lab.event(lab.current_event()?)?;
+    let selected = lab.run.event(lab.current_event()?)?;
     Some(!matches!(selected, Event::Timeout(_, timer, _) if timer.is_heartbeat))
 }
 
 fn sides_are_in_order(frame: &Frame<'_>) -> Verdict {
-    let rows = frame.lab.cache.trail.rows.iter();
+    let rows = frame.lab.run.cache().trail.rows.iter();
     each(rows.filter(|row| matches!(frame.step(row.steps[0]).step.event, Event::Partition(_))), |row| {
         let text = Language::En.catalog().format(row.result_text().unwrap());
         text.rsplit(':').next().unwrap().split('|').is_sorted()
@@ -302,7 +304,7 @@ struct RowResult<'a> {
 
 /// The results that name acting nodes. That a value is chosen names none.
 fn results<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = RowResult<'a>> {
-    let rows = frame.lab.cache.trail.rows.iter().filter(|row| row.is_after(frame.before.facts.step));
+    let rows = frame.lab.run.cache().trail.rows.iter().filter(|row| row.is_after(frame.before.facts.step));
     rows.filter_map(|row| {
         let text = row.result_text()?;
         let steps = row.steps.iter().map(|number| frame.step(*number));
@@ -417,7 +419,7 @@ fn lead_is_drawn(frame: &Frame<'_>) -> Verdict {
 
 /// Whether a step has a row. For a request to a dead node, the missing lane in the row of its broadcast is enough.
 pub fn is_drawn_or_implied(raw: &RawStep, frame: &Frame<'_>) -> bool {
-    frame.lab.cache.trail.rows.iter().any(|row| {
+    frame.lab.run.cache().trail.rows.iter().any(|row| {
         let is_implied = |lost: &dyn AnyEnvelope| {
             let mut messages = row.steps.iter().filter_map(|step| frame.step(*step).message());
             row.down.contains(lost.to()) && messages.any(|other| other.sent_in_step() == lost.sent_in_step())

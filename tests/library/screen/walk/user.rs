@@ -53,7 +53,7 @@ fn still_app(size: (u16, u16), language: Language) -> App {
 
 impl User {
     pub fn of(app: App) -> User {
-        let run = RawRun::new(lab(&app).session.history());
+        let run = RawRun::new(lab(&app).run.session().history());
         User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new() }
     }
 
@@ -86,14 +86,14 @@ impl User {
     /// Lets playback take its next step or phase.
     pub fn watch(&mut self) {
         let before = Shown::by(lab(&self.app));
-        while lab(&self.app).clock.playing && lab(&self.app).facts.step == before.facts.step {
+        while lab(&self.app).clock.playing && lab(&self.app).run.facts().step == before.facts.step {
             self.app.tick(Duration::from_millis(50));
         }
         self.check_move_from(before);
     }
 
     fn check_move_from(&mut self, before: Shown) -> bool {
-        let has_moved = lab(&self.app).facts.step > before.facts.step;
+        let has_moved = lab(&self.app).run.facts().step > before.facts.step;
         if has_moved {
             self.earlier.push(before);
         }
@@ -113,10 +113,10 @@ impl User {
 
     fn check(&mut self, known_fault: Option<&'static str>) {
         // Even without a screen to check, the second cluster must notice an undo.
-        self.run.follow(lab(&self.app).session.history());
+        self.run.follow(lab(&self.app).run.session().history());
 
         // A violation stops a phase. The key that finishes it tells of the whole phase.
-        let began = lab(&self.app).cache.trail.recent_after;
+        let began = lab(&self.app).run.cache().trail.recent_after;
         let is_interruption = |shown: &&Shown| {
             began < shown.facts.step
                 && shown.facts.safety.violations.iter().any(|it| it.step == shown.facts.step)
@@ -125,7 +125,7 @@ impl User {
         let buffer = render(&mut self.app);
         let frame = Frame::new(&self.app, buffer, &self.run, before);
 
-        let protocol = frame.lab.facts.profile.name;
+        let protocol = frame.lab.run.facts().profile.name;
         let mut faults = Vec::from_iter(known_fault.map(|fault| (fault, Kind::False)));
         for rule in rule::chosen() {
             let Some(passes) = (rule.check)(&frame) else { continue };
@@ -136,7 +136,7 @@ impl User {
 
         self.findings.frames += 1;
         self.findings.faulty_frames += usize::from(!faults.is_empty());
-        self.findings.states.insert(frame.lab.session.cluster().fingerprint());
+        self.findings.states.insert(frame.lab.run.session().cluster().fingerprint());
         for (fault, kind) in faults {
             let example = Example { kind, count: 1, keys: self.keys.clone(), screen: frame.whole_text() };
             self.findings.add((fault, protocol), example);
@@ -149,12 +149,12 @@ impl User {
         let texts = match &lab.notice {
             Some(Notice::Stall(stall)) => stall.texts().collect(),
             Some(Notice::Info(text) | Notice::Hint(text)) => vec![text],
-            _ => Vec::from_iter(&lab.cache.hint),
+            _ => Vec::from_iter(&lab.hint),
         };
         let advice: String = texts.iter().map(|text| Language::En.catalog().format(text) + " ").collect();
         let keys = keys_in(&advice.replace('`', "")).join(" ");
 
-        let is_busy = lab.facts.messages.iter().any(|flight| lab.arrives(flight));
+        let is_busy = lab.run.facts().messages.iter().any(|flight| lab.run.arrives(flight));
         let leaves_run = ["b", "N", "w", "u", "g"].contains(&keys.as_str());
         if is_busy || leaves_run {
             return self.press("→");
@@ -183,7 +183,7 @@ impl User {
 
     /// Each kill, rival, drop and partition.
     pub fn faults_by_kind(&mut self) -> [Vec<Fault>; 4] {
-        let facts = lab(&self.app).facts.clone();
+        let facts = lab(&self.app).run.facts().clone();
         let (mut crashes, mut rivals) = (Vec::new(), Vec::new());
         for node in facts.nodes.iter().filter(|node| node.up) {
             let digit = node.id.number();

@@ -90,7 +90,7 @@ pub fn steps_behind<'a>(text: &UiText, frame: &Frame<'a>) -> Vec<&'a RawStep> {
 }
 
 fn leading_steps<'a>(frame: &Frame<'a>) -> Vec<&'a RawStep> {
-    steps_behind(&frame.lab.explanation_texts()[0], frame)
+    steps_behind(&frame.lab.run.explanation_texts()[0], frame)
 }
 
 /// A node's own steps keep their order, so the words may begin with an earlier one of a node that has changed.
@@ -117,7 +117,7 @@ fn leads_with_effect(frame: &Frame<'_>) -> Verdict {
 fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
     let outcome = frame.outcome.as_ref()?;
     let listing = frame.lab.listing();
-    let facts = &frame.lab.facts;
+    let facts = frame.lab.run.facts();
     Some(steps_behind(outcome, frame).iter().any(|raw| {
         let expected = listing.code.trace(&raw.step, facts.profile, &facts.config);
         expected.handler == listing.trace.handler
@@ -210,7 +210,7 @@ fn lines_with_room(frame: &Frame<'_>) -> Vec<(Rect, Vec<UiText>)> {
     for (node, card) in &frame.app.hit_map.cards {
         let card = Rect::new(card.column, card.row, card.columns, card.rows);
         let fits = |text: &UiText| frame.forms(text).iter().any(|form| width(form) + 2 <= card.width.into());
-        let expected = card_lines(&frame.lab.facts.nodes[node.index()], frame);
+        let expected = card_lines(&frame.lab.run.facts().nodes[node.index()], frame);
         let with_row = expected.into_iter().take(usize::from(card.height) - 1);
         lines.extend(with_row.filter(|texts| texts.iter().all(fits)).map(|texts| (card, texts)));
     }
@@ -242,7 +242,7 @@ pub fn cards_are_true(frame: &Frame<'_>) -> Verdict {
 
 /// A line of a card is marked if it is new, and so is a tile of a log that has grown.
 fn marks_follow_key(frame: &Frame<'_>) -> Verdict {
-    let table = &frame.lab.cache.overview.table;
+    let table = &frame.lab.run.cache().overview.table;
     let mut cards = table.rows.iter().zip(&frame.before.overview.table.rows);
     let are_cards_marked = cards.all(|(card, old)| {
         card.card_lines

@@ -34,7 +34,7 @@ fn shown_captions<'a>(app: &mut App, script: &'a str) -> Vec<&'a str> {
 
 /// Rewinds, and presses a key until the script ends. Returns the captions that appeared.
 fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
-    let steps = lab(app).session.history().len();
+    let steps = lab(app).run.session().history().len();
     press(app, "f enter");
     let mut seen = shown_captions(app, script);
     for _ in 0..steps {
@@ -46,7 +46,7 @@ fn lecture<'a>(app: &mut App, script: &'a str, key: &str) -> Vec<&'a str> {
             break;
         }
     }
-    assert_eq!(lab(app).session.history().len(), steps, "the keys only replay");
+    assert_eq!(lab(app).run.session().history().len(), steps, "the keys only replay");
     seen.dedup();
     seen
 }
@@ -66,7 +66,7 @@ fn the_lab_confirms_given_logs_and_captions_the_run_that_leads_to_them() {
     assert!(screen_prose(&mut app, (80, 24)).contains("These logs can occur."));
 
     let view = LocatedText { text: "given".into(), column: 1 };
-    let script = lab(&app).session.show(Some(&view), Language::En.catalog()).unwrap();
+    let script = lab(&app).run.session().show(Some(&view), Language::En.catalog()).unwrap();
     let mut seen = lecture(&mut open(&script), &script, "→");
 
     // The comment on the term without a leader shares its steps with the next one, so the two appear together.
@@ -102,5 +102,5 @@ fn a_reload_keeps_the_captions() {
 fn the_palette_leads_to_the_start_of_an_opened_script_that_has_no_comments() {
     let mut app = open("cluster raft\ntimeout n1\nsettle");
     press(&mut app, "c enter f enter");
-    assert!(lab(&app).facts.step == 0 && app.screens.overlay().is_none());
+    assert!(lab(&app).run.facts().step == 0 && app.screens.overlay().is_none());
 }

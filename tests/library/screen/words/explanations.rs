@@ -28,9 +28,9 @@ fn an_explanation_never_repeats_a_sentence() {
                 ]),
             );
             press(&mut app, "→");
-            let texts = lab(&app).explanation_texts();
+            let texts = lab(&app).run.explanation_texts();
             let sentences: BTreeSet<String> = texts.iter().map(|text| app.catalog().format(text)).collect();
-            assert_eq!(sentences.len(), texts.len(), "{}", lab(&app).session.script());
+            assert_eq!(sentences.len(), texts.len(), "{}", lab(&app).run.session().script());
         }
     }
 }

@@ -15,10 +15,10 @@ fn headline_times(app: &mut App, seconds: u64) -> Vec<u64> {
     let mut times = Vec::new();
     let mut age = 0;
     for _ in 0..seconds * 1000 / TICK_MS {
-        let headline = lab(app).explanation_texts();
+        let headline = lab(app).run.explanation_texts();
         app.tick(Duration::from_millis(TICK_MS));
         age += TICK_MS;
-        if lab(app).explanation_texts() != headline {
+        if lab(app).run.explanation_texts() != headline {
             times.push(std::mem::take(&mut age));
         }
     }
@@ -39,7 +39,7 @@ fn playback_tells_the_phases_that_the_arrow_tells_and_pausing_keeps_the_last() {
     let mut app = home_lab("paxos", "p");
     headline_times(&mut app, 2);
     press(&mut app, "p");
-    assert_eq!(lab(&app).explanation_texts(), lab(&home_lab("paxos", "→ →")).explanation_texts());
+    assert_eq!(lab(&app).run.explanation_texts(), lab(&home_lab("paxos", "→ →")).run.explanation_texts());
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn a_key_during_playback_gets_its_two_seconds() {
 fn automatic_writes_do_not_keep_timers_from_firing() {
     let mut app = home_lab("raft", "<elect-leader> → `:isolate n5` enter p");
     headline_times(&mut app, 120);
-    assert!(lab(&app).facts.nodes[4].epoch > 1 && lab(&app).facts.clients.len() > 3);
+    assert!(lab(&app).run.facts().nodes[4].epoch > 1 && lab(&app).run.facts().clients.len() > 3);
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn idle_heartbeats_play_on_under_the_last_headline() {
     app.perform("writes");
     press(&mut app, "p");
     assert!(headline_times(&mut app, 10).is_empty());
-    assert!(lab(&app).clock.playing && lab(&app).facts.step > 50);
+    assert!(lab(&app).clock.playing && lab(&app).run.facts().step > 50);
 }
 
 #[test]
@@ -73,16 +73,16 @@ fn idle_heartbeats_play_on_under_the_last_headline() {
 fn after_a_key_the_headline_is_about_that_key() {
     for protocol in ["raft", "passive"].thin(2) {
         let mut app = home_lab(protocol, "→*4 5 k");
-        let crash = lab(&app).explanation_texts();
+        let crash = lab(&app).run.explanation_texts();
         for keys in ["space", "space*3", "space →", "space n", "space space ←", "`:step 20` enter"] {
             let mut app = home_lab(protocol, &format!("→*4 5 k {keys}"));
-            assert_ne!(lab(&app).explanation_texts(), crash, "{keys:?}: {}", narrow_screen(&mut app));
+            assert_ne!(lab(&app).run.explanation_texts(), crash, "{keys:?}: {}", narrow_screen(&mut app));
         }
 
         for _ in 0..20 {
-            let before = lab(&app).explanation_texts();
+            let before = lab(&app).run.explanation_texts();
             press(&mut app, "space");
-            assert_ne!(lab(&app).explanation_texts(), before, "{}", narrow_screen(&mut app));
+            assert_ne!(lab(&app).run.explanation_texts(), before, "{}", narrow_screen(&mut app));
         }
     }
 }
@@ -118,6 +118,6 @@ fn the_messages_of_a_phase_travel_together() {
     headline_times(&mut app, 1);
     let motion = lab(&app).motion().unwrap();
     let progress: Vec<_> =
-        lab(&app).facts.messages.iter().map(|flight| motion.progress(flight.message.id())).collect();
+        lab(&app).run.facts().messages.iter().map(|flight| motion.progress(flight.message.id())).collect();
     assert_eq!(progress, [Some(0.5); 5]);
 }

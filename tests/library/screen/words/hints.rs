@@ -28,13 +28,13 @@ fn node_of(hint: &UiText) -> NodeId {
 fn send_request(app: &mut App, node: NodeId) {
     press(app, "c enter");
     assert_matches!(last_event(app), Event::Request(to, _) if to == node, "{}", last_event(app));
-    let (_, request) = lab(app).facts.clients.newest_first().next().unwrap();
+    let (_, request) = lab(app).run.facts().clients.newest_first().next().unwrap();
     assert!(!matches!(request.status, synod::model::RequestStatus::Refused(_)), "{request:?}");
 }
 
 /// Follows the current hint, and checks its promise. Returns the hint's name.
 fn follow(app: &mut App) -> String {
-    let Some(hint) = lab(app).cache.hint.clone() else { return "none".into() };
+    let Some(hint) = lab(app).hint.clone() else { return "none".into() };
     let text = app.catalog().format(&hint);
     let named: Vec<&str> = text.split('`').skip(1).step_by(2).collect();
     if let Some(digit) = named.iter().find(|key| key.len() == 1 && key.parse::<u8>().is_ok()) {
@@ -52,8 +52,8 @@ fn follow(app: &mut App) -> String {
 }
 
 fn check_promise(name: &str, hint: &UiText, app: &mut App) {
-    let before = lab(app).facts.clone();
-    let branches = lab(app).session.history().branches().len();
+    let before = lab(app).run.facts().clone();
+    let branches = lab(app).run.session().history().branches().len();
     match name {
         "write" | "propose" | "successor" | "surplus" | "minority" | "majority" | "compete" => {
             send_request(app, node_of(hint))
@@ -68,13 +68,13 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "left" => {
             press(app, "k");
-            let dropped = before.messages.len() - lab(app).facts.messages.len();
+            let dropped = before.messages.len() - lab(app).run.facts().messages.len();
             assert_eq!(Some(Datum::from(dropped)), value(hint, "count"));
-            assert_eq!(lab(app).facts.down(), before.down());
+            assert_eq!(lab(app).run.facts().down(), before.down());
         }
         "heal" | "cut" | "minority-waits" => {
             press(app, "x enter");
-            assert!(lab(app).facts.cut_links.iter().all(|cut| cut.is_empty()));
+            assert!(lab(app).run.facts().cut_links.iter().all(|cut| cut.is_empty()));
         }
         "partition" => {
             press(app, "x enter");
@@ -82,17 +82,17 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "replay" | "replay-next" | "replay-later" | "stepped-back" | "stepped-back-later" => {
             press(app, "→");
-            assert!(lab(app).facts.step > before.step);
-            assert_eq!(lab(app).session.history().branches().len(), branches);
+            assert!(lab(app).run.facts().step > before.step);
+            assert_eq!(lab(app).run.session().history().branches().len(), branches);
         }
         "replay-or-skip" => {
             press(app, "enter");
             assert_matches!(last_event(app), Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..));
-            assert_eq!(lab(app).session.history().branches().len(), branches + 1);
+            assert_eq!(lab(app).run.session().history().branches().len(), branches + 1);
         }
         "late-promise" => {
             press(app, "←");
-            let mut messages = lab(app).facts.messages.iter().map(|flight| &flight.message);
+            let mut messages = lab(app).run.facts().messages.iter().map(|flight| &flight.message);
             assert!(
                 messages.any(|message| message.from() == node_of(hint) && message.kind().script_name == "promise")
             );
@@ -103,11 +103,11 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "election-message" => {
             press(app, "d");
-            assert_eq!(lab(app).facts.messages.len(), before.messages.len() - 1);
+            assert_eq!(lab(app).run.facts().messages.len(), before.messages.len() - 1);
         }
         "election" | "minority-alone" | "majority-waits" => {
             press(app, "→");
-            assert!(lab(app).facts.step > before.step || lab(app).notice.is_some());
+            assert!(lab(app).run.facts().step > before.step || lab(app).notice.is_some());
         }
         // These only name keys, which were checked.
         "timer" | "ballot" | "break" | "situations" | "conclusion" => {}
@@ -221,9 +221,9 @@ fn a_log_repair_is_not_interrupted_by_another_experiment() {
     for _ in 0..8 {
         press(&mut app, "→");
         let lab = lab(&app);
-        if lab.facts.nodes[4].log() != lab.facts.newest_leader().unwrap().log() {
+        if lab.run.facts().nodes[4].log() != lab.run.facts().newest_leader().unwrap().log() {
             repairing += 1;
-            assert_eq!(lab.cache.hint, None);
+            assert_eq!(lab.hint, None);
         }
     }
     assert!(repairing > 0);
@@ -232,7 +232,7 @@ fn a_log_repair_is_not_interrupted_by_another_experiment() {
 #[test]
 fn no_successor_is_suggested_without_a_majority() {
     let app = five_node_lab("paxos", "<send-proposal> → 1 k 2 k 3 k");
-    assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, "hint.no-majority");
+    assert_eq!(lab(&app).hint.as_ref().unwrap().key, "hint.no-majority");
 }
 
 #[test]
@@ -338,7 +338,7 @@ fn a_story_that_has_already_failed_does_not_offer_to_show_what_fails() {
     until_quiet(&mut app);
     let shown = screen_prose(&mut app, NARROW) + &screen_prose(&mut app, WIDE);
     assert!(shown.contains("VIOLATED") && !shown.contains("what fails"), "{shown}");
-    assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, "hint.watch-on");
+    assert_eq!(lab(&app).hint.as_ref().unwrap().key, "hint.watch-on");
 }
 
 #[test]

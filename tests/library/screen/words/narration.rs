@@ -15,7 +15,7 @@ fn explanation(protocol: &str, script: &str, keys: &str) -> String {
     let lines: Vec<&str> = script.split("; ").collect();
     let mut app = app(session(protocol, &[], &lines), Language::En);
     press(&mut app, keys);
-    let texts = lab(&app).explanation_texts();
+    let texts = lab(&app).run.explanation_texts();
     texts.iter().map(|text| Language::En.catalog().format(text)).collect::<Vec<_>>().join(" / ")
 }
 

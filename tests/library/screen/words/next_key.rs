@@ -82,8 +82,8 @@ fn the_header_names_a_branch_once_the_user_works_with_branches() {
     let header = |app: &mut App| screen(app, WIDE).lines().next().unwrap().to_string();
     for (protocol, keys) in [("raft", "→ k u"), ("raft", "→ → ← k u u u"), ("paxos", "N 5 5 k")] {
         let mut app = home_lab(protocol, keys);
-        let name = lab(&app).branch();
-        assert!(lab(&app).session.history().branches().len() > 1, "{keys}");
+        let name = lab(&app).run.branch();
+        assert!(lab(&app).run.session().history().branches().len() > 1, "{keys}");
         assert!(!header(&mut app).contains(&name), "{keys}");
     }
 
@@ -158,7 +158,7 @@ fn figure_8_names_its_panels_and_its_keys_lead_to_them() {
     assert_says(&mut app, NARROW, ["As in Figure 8 (c)", "如 Figure 8 (c) 所示"]);
     assert_says(&mut app, NARROW, ["new write (e).", "(e)。"]);
 
-    while lab(&app).session.history().has_future() {
+    while lab(&app).run.session().history().has_future() {
         press(&mut app, "→");
     }
     assert_says(&mut app, NARROW, ["Figure 8 (d): n5 overwrote", "Figure 8 (d)：n5 覆盖了"]);

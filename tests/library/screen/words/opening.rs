@@ -7,7 +7,8 @@ use synod::model::{Activity, NodeId};
 
 fn candidates(app: &App) -> Vec<NodeId> {
     lab(app)
-        .facts
+        .run
+        .facts()
         .nodes
         .iter()
         .filter(|node| node.status.activity == Activity::Campaigning)

@@ -20,7 +20,7 @@ fn check(mut app: App, opening: &str) {
         for size in [NARROW, (120, 30)] {
             let shown = screen(&mut app, size);
             let Some(Notice::Stall(stall)) = &lab(&app).notice else { panic!("{shown}") };
-            for text in lab(&app).explanation_texts().iter().chain(&stall.sentences) {
+            for text in lab(&app).run.explanation_texts().iter().chain(&stall.sentences) {
                 assert!(
                     squeezed(&shown).contains(&squeezed(&app.catalog().format(text))),
                     "{text:?}\n{shown}"

@@ -29,30 +29,30 @@ fn follow(app: &mut App) -> String {
         let rows: Vec<&str> = shown.lines().collect();
         let first = if lab(app).notice.is_some() { 21 } else { 22 };
         let row = &rows[first..23].concat();
-        seen.push(format!("{} {row}", lab(app).facts.step));
+        seen.push(format!("{} {row}", lab(app).run.facts().step));
 
-        if !lab(app).facts.safety.violations.is_empty() {
+        if !lab(app).run.facts().safety.violations.is_empty() {
             return format!("{} violation", actions(app).join(" "));
         }
         let keys = keys_in(row);
         if let ["b" | "N"] = keys[..] {
             return format!("{} {}", actions(app).join(" "), keys[0]);
         }
-        let before = lab(app).facts.clone();
-        let is_moving = before.messages.iter().any(|flight| lab(app).arrives(flight));
+        let before = lab(app).run.facts().clone();
+        let is_moving = before.messages.iter().any(|flight| lab(app).run.arrives(flight));
         assert!(keys == ["→"] || !is_moving, "the hint comes early: {seen:#?}");
 
         press(app, &keys.join(" "));
         if app.screens.overlay().is_some() {
             press(app, "enter");
         }
-        assert!(lab(app).facts.step > before.step, "nothing happens: {seen:#?}");
+        assert!(lab(app).run.facts().step > before.step, "nothing happens: {seen:#?}");
     }
     panic!("the tour does not end: {seen:#?}");
 }
 
 fn actions(app: &App) -> Vec<&'static str> {
-    let history = lab(app).session.history();
+    let history = lab(app).run.session().history();
     let name = |id| match history.moment(id)?.event {
         Event::Request(..) => Some("request"),
         Event::Crash(_) => Some("kill"),
@@ -84,8 +84,13 @@ fn multi_paxos_loses_its_leader_and_is_partitioned() {
 fn the_second_proposer_of_paxos_adopts_the_chosen_value() {
     let mut app = home_lab("paxos", "");
     assert_eq!(follow(&mut app), "request kill restart request b");
-    let answers: Vec<String> =
-        lab(&app).facts.clients.newest_first().map(|(_, request)| format!("{:?}", request.status)).collect();
+    let answers: Vec<String> = lab(&app)
+        .run
+        .facts()
+        .clients
+        .newest_first()
+        .map(|(_, request)| format!("{:?}", request.status))
+        .collect();
     assert!(answers.iter().all(|answer| answer.contains("\"X\"")), "{answers:?}");
 }
 
@@ -106,7 +111,7 @@ fn after_a_broken_rule_the_hints_lead_back_to_a_healthy_cluster() {
         }
 
         assert!(screen(&mut app, NARROW).contains("Press N"), "{}", screen(&mut app, NARROW));
-        let facts = &lab(&app).facts;
+        let facts = lab(&app).run.facts();
         assert!(facts.injected_bugs.is_empty() && facts.safety.violations.is_empty());
         assert_eq!(facts.nodes.iter().filter(|node| node.up).count(), 5);
         assert_eq!(actions(&app), own_actions);

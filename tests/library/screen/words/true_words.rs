@@ -70,7 +70,7 @@ fn the_client_of_an_aborted_transaction_stays() {
 #[test]
 fn a_rejected_write_does_not_count_for_the_tour() {
     let app = played("cluster raft nodes=5; write n1 x=1; timeout n1; settle", "");
-    assert_eq!(lab(&app).cache.hint.as_ref().unwrap().key, "hint.write");
+    assert_eq!(lab(&app).hint.as_ref().unwrap().key, "hint.write");
 }
 
 #[test]

@@ -89,7 +89,7 @@ fn the_home_screen_opens_a_situation_or_a_section_that_it_has_found() {
     app.home.selected = items.iter().position(|item| matches!(item, HomeItem::Situation(_))).unwrap();
     assert!(screen(&mut app, (80, 24)).contains("Two proposers compete (Paxos)"));
     press(&mut app, "enter");
-    assert!(lab(&app).facts.profile.name == "paxos" && !lab(&app).session.history().is_empty());
+    assert!(lab(&app).run.facts().profile.name == "paxos" && !lab(&app).run.session().history().is_empty());
 
     let mut app = home_search("quiz");
     press(&mut app, "enter");

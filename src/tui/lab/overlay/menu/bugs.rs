@@ -12,10 +12,10 @@ use crate::tui::lab::story::featured;
 pub fn featured(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
     let mut last_heading = None;
-    for featured in featured::of(lab.facts.profile) {
+    for featured in featured::of(lab.run.facts().profile) {
         let bug = featured.bug;
         // The bug of a story is not in the user's own run, where `enter` leads.
-        let checked = lab.facts.injected_bugs.contains(&bug) && !lab.can_leave_story();
+        let checked = lab.run.facts().injected_bugs.contains(&bug) && !lab.run.can_leave_story();
         items.push(MenuItem {
             heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
             checked,
@@ -36,8 +36,10 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
 
 /// The index of the featured bug after that of the story, or else of the one that the user has left.
 pub fn next_featured(lab: &Lab) -> Option<usize> {
-    let bugs = || featured::of(lab.facts.profile).map(|featured| featured.bug);
-    let Some(story) = lab.story() else { return bugs().position(|bug| Some(bug) == lab.stories.left_bug) };
+    let bugs = || featured::of(lab.run.facts().profile).map(|featured| featured.bug);
+    let Some(story) = lab.run.story() else {
+        return bugs().position(|bug| Some(bug) == lab.run.stories.left_bug);
+    };
 
     let index = bugs().position(|bug| story.subject.bugs.contains(&bug))?;
     Some((index + 1) % bugs().count())
@@ -45,7 +47,7 @@ pub fn next_featured(lab: &Lab) -> Option<usize> {
 
 /// Every bug of the protocol.
 pub fn all(lab: &Lab) -> Vec<MenuItem> {
-    lab.facts.profile.bugs().map(|bug| bug_item(bug, lab)).collect()
+    lab.run.facts().profile.bugs().map(|bug| bug_item(bug, lab)).collect()
 }
 
 /// The bugs of the selected line. The menu covers that line, so each item quotes it.
@@ -91,7 +93,7 @@ fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
     let label = UiText::plain("algorithm.bug").with("kind", bug.title());
     let label = label.with("name", String::from(bug.name));
     MenuItem {
-        checked: lab.facts.injected_bugs.contains(&bug),
+        checked: lab.run.facts().injected_bugs.contains(&bug),
         description,
         ..item(label, LabCommand::ToggleBug(bug))
     }

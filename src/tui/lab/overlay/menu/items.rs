@@ -13,8 +13,7 @@ use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ActionRow, LabAction};
-use crate::tui::lab::panes::Pane;
-use crate::tui::lab::panes::pages;
+use crate::tui::lab::panes::{Pane, pages};
 
 /// The column of an argument in a command that was never typed. Only error messages use it.
 const NO_COLUMN: usize = 1;
@@ -43,7 +42,7 @@ pub fn row_item(lab: &Lab, row: &ActionRow) -> MenuItem {
 /// The panes and diagrams that can be opened. Those that are open are checked.
 pub fn views(lab: &Lab) -> Vec<MenuItem> {
     let panes = &lab.panes;
-    let about_timeline = match history_views(lab.facts.profile).count() {
+    let about_timeline = match history_views(lab.run.facts().profile).count() {
         0 => "menu.timeline-alone",
         1 => "menu.timeline-with-leaders",
         _ => "menu.timeline-about",
@@ -64,7 +63,7 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
     items.push(pane_item(lab, Pane::Clients));
     items.extend(action_item(lab, LabAction::Compare).map(|item| MenuItem {
-        checked: lab.session.twin().is_some(),
+        checked: lab.run.session().twin().is_some(),
         label: "pane.beside".into(),
         ..item
     }));
@@ -103,7 +102,9 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
         UiText::plain("menu.switch").with("kind", UiText::plain(format!("protocol.{}", other_protocol(lab))));
     items.extend(action_item(lab, LabAction::Protocol).map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, LabAction::EditLogs));
-    for (situation, &key) in situations::offered_in(lab.facts.profile.name).zip(&DIGITS[FIRST_SITUATION..]) {
+    for (situation, &key) in
+        situations::offered_in(lab.run.facts().profile.name).zip(&DIGITS[FIRST_SITUATION..])
+    {
         items.push(MenuItem { key, ..situation_item(lab, situation) });
     }
     items.extend(action_item(lab, LabAction::BothProtocols).map(|item| MenuItem { key: "v", ..item }));
@@ -125,7 +126,7 @@ pub fn sizes(lab: &Lab) -> Vec<MenuItem> {
 
 /// With separate roles, the number of proposers stays the same as long as that leaves an acceptor.
 fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
-    let config = &lab.facts.config;
+    let config = &lab.run.facts().config;
     let label = UiText::plain("menu.size").with("count", nodes);
     if !config.has_separate_roles() {
         return item(label, new_cluster(None, nodes, None));
@@ -141,13 +142,13 @@ fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
 
 /// In Paxos, the item that separates proposers from acceptors, or combines them again.
 fn other_roles_item(lab: &Lab) -> Option<MenuItem> {
-    if !lab.facts.config.has_separate_roles() {
-        let action = separate_roles(lab.session.setup().clone(), None)?;
+    if !lab.run.facts().config.has_separate_roles() {
+        let action = separate_roles(lab.run.session().setup().clone(), None)?;
         return Some(
             item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"),
         );
     }
-    let action = new_cluster(None, lab.facts.nodes.len(), Some(ACCEPTOR_COUNT.default_value));
+    let action = new_cluster(None, lab.run.facts().nodes.len(), Some(ACCEPTOR_COUNT.default_value));
     Some(item(UiText::plain("menu.combined-roles"), action).described("menu.combined-roles-about"))
 }
 
@@ -172,13 +173,13 @@ fn new_cluster(protocol: Option<&str>, nodes: usize, acceptors: Option<&str>) ->
 /// The protocol that the menu for a new run names, and that the list of protocols opens at.
 pub fn other_protocol(lab: &Lab) -> &'static str {
     let mut names = PROTOCOLS.iter().map(|entry| entry.profile.name);
-    names.find(|name| *name != lab.facts.profile.name).unwrap_or(lab.facts.profile.name)
+    names.find(|name| *name != lab.run.facts().profile.name).unwrap_or(lab.run.facts().profile.name)
 }
 
 /// The item that opens a prepared situation. A classic one of another protocol says that it switches the protocol.
 pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let protocol_key = match situation.protocol() {
-        other if other != lab.facts.profile.name && situation.is_offered_in_all_labs => {
+        other if other != lab.run.facts().profile.name && situation.is_offered_in_all_labs => {
             format!("menu.switches-to-{other}")
         }
         protocol => format!("protocol.{protocol}"),
@@ -186,13 +187,16 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let label =
         UiText::plain(format!("situation.{}", situation.name)).with("kind", UiText::plain(protocol_key));
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
-    MenuItem { description, ..item(label, LabCommand::Situation(situation.for_cluster(&lab.facts.config))) }
+    MenuItem {
+        description,
+        ..item(label, LabCommand::Situation(situation.for_cluster(&lab.run.facts().config)))
+    }
 }
 
 /// The item for an action, if the protocol has it.
 pub fn action_item(lab: &Lab, action: LabAction) -> Option<MenuItem> {
     let row = action.row();
-    row.exists_in(lab.facts.profile).then(|| row_item(lab, row))
+    row.exists_in(lab.run.facts().profile).then(|| row_item(lab, row))
 }
 
 /// One item per protocol. Each starts a new run, and Paxos has the same form as on the home screen.
@@ -212,11 +216,11 @@ fn protocol_item(entry: &'static ProtocolEntry) -> MenuItem {
 /// The nodes that the selected node may name as leader when its timer fires. Only an injected bug offers this
 /// choice.
 pub fn leaders(lab: &Lab) -> Vec<MenuItem> {
-    let node = lab.facts.node(lab.selection.node);
+    let node = lab.run.facts().node(lab.selection.node);
     let Some((timer, _)) = node.and_then(|node| node.timers.first()) else { return Vec::new() };
 
     let mut items = Vec::new();
-    for leader in lab.session.cluster().timeout_choices(timer).iter() {
+    for leader in lab.run.session().cluster().timeout_choices(timer).iter() {
         let command = ScriptCommand::Event(Event::Timeout(lab.selection.node, timer, Some(leader)));
         items.push(item(literal(command.to_string()), LabCommand::Run(command)));
     }

@@ -9,8 +9,8 @@ use crate::model::{Activity, Event, LinkSelection, NodeFacts, NodeId, NodeSet, P
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
-use crate::tui::lab::network::SLOW_LATENCY;
 use crate::tui::lab::overlay::links::isolate;
+use crate::tui::lab::run::network::SLOW_LATENCY;
 use std::cmp::Reverse;
 
 /// The percentage of messages that the menu's lossy network loses.
@@ -18,7 +18,7 @@ const LOSS: u8 = 20;
 
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = partitions(lab);
-    if lab.facts.nodes.len() > 1 {
+    if lab.run.facts().nodes.len() > 1 {
         items.push(isolate_item(lab));
     }
 
@@ -26,14 +26,15 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
     items.push(groups.described("network.groups-about"));
     let links = item("network.links".into(), LabCommand::Links);
     items.push(links.described("network.links-about"));
-    if lab.facts.nodes.len() > 1 {
+    if lab.run.facts().nodes.len() > 1 {
         items.extend([slow_item(lab), loss_item(lab)]);
     }
 
     // Healing comes first with a digit of its own, so that all other items keep theirs.
     assign_digits(&mut items);
-    if !lab.is_network_whole() {
-        let heal = command_item(lab, "network.heal".into(), "network.heal-about".into(), lab.heal_command());
+    if !lab.run.is_network_whole() {
+        let heal =
+            command_item(lab, "network.heal".into(), "network.heal-about".into(), lab.run.heal_command());
         items.insert(0, MenuItem { key: "0", ..heal });
     }
     items
@@ -43,7 +44,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
 fn isolate_item(lab: &Lab) -> MenuItem {
     let text = |key| UiText::plain(key).with("node", lab.selection.node);
     let label = text("network.isolate");
-    if let Some(command) = isolate(lab.selection.node.index(), &lab.facts) {
+    if let Some(command) = isolate(lab.selection.node.index(), lab.run.facts()) {
         return command_item(lab, label, text("network.isolate-about"), command);
     }
 
@@ -53,7 +54,7 @@ fn isolate_item(lab: &Lab) -> MenuItem {
 
 /// Slows down the links of the selected node, or restores their speed.
 fn slow_item(lab: &Lab) -> MenuItem {
-    let (label, about, latency) = if lab.facts.is_node_slow(lab.selection.node) {
+    let (label, about, latency) = if lab.run.facts().is_node_slow(lab.selection.node) {
         ("network.usual-speed", "network.usual-speed-about", None)
     } else {
         ("network.slow", "network.slow-about", Some(SLOW_LATENCY))
@@ -71,7 +72,7 @@ fn slow_item(lab: &Lab) -> MenuItem {
 
 /// Makes the network lossy, or reliable again.
 fn loss_item(lab: &Lab) -> MenuItem {
-    if lab.loss() > 0 {
+    if lab.run.loss() > 0 {
         return command_item(
             lab,
             "network.no-loss".into(),
@@ -85,7 +86,7 @@ fn loss_item(lab: &Lab) -> MenuItem {
 
 /// The item for a command. It is disabled if the lesson forbids the command.
 fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand) -> MenuItem {
-    match lab.forbidden(&command) {
+    match lab.run.mode.forbidden(&command) {
         Some(reason) => {
             MenuItem { disabled: true, ..item(label, LabCommand::Refuse(reason)).described(about) }
         }
@@ -95,11 +96,12 @@ fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand)
 
 /// The running node that drives the cluster: the leader, or else a coordinator, or else the node of the newest round.
 fn driver(lab: &Lab) -> Option<&NodeFacts> {
-    let facts = &lab.facts;
+    let facts = lab.run.facts();
     let leader = if facts.holds_elections() { facts.newest_leader() } else { None };
     let coordinators =
         facts.nodes.iter().filter(|node| node.status.leader_kind == Some(LeaderKind::Coordinator));
-    let round_starters = lab.cache.overview.rounds.iter().rev().filter_map(|round| facts.node(round.owner?));
+    let round_starters =
+        lab.run.cache().overview.rounds.iter().rev().filter_map(|round| facts.node(round.owner?));
 
     let mut by_preference = leader.into_iter().chain(coordinators).chain(round_starters);
     by_preference.find(|node| node.up)
@@ -107,7 +109,7 @@ fn driver(lab: &Lab) -> Option<&NodeFacts> {
 
 /// The catalog key of a node's role in the menu.
 fn role_key(node: &NodeFacts, lab: &Lab) -> &'static str {
-    let decides_one_value = lab.facts.profile.liveness.is_single_decree;
+    let decides_one_value = lab.run.facts().profile.liveness.is_single_decree;
     let role_name = node.status.role_key;
     match (role_name, node.status.activity) {
         ("word.coordinator", _) => "network.coordinator",
@@ -121,8 +123,8 @@ fn role_key(node: &NodeFacts, lab: &Lab) -> &'static str {
 
 /// Two partitions into a minority and a majority of the voters, with the driver on either side.
 fn partitions(lab: &Lab) -> Vec<MenuItem> {
-    let nodes: NodeSet = lab.facts.config.node_ids().collect();
-    let voters = lab.session.members().unwrap_or(lab.facts.config.acceptors());
+    let nodes: NodeSet = lab.run.facts().config.node_ids().collect();
+    let voters = lab.run.session().members().unwrap_or(lab.run.facts().config.acceptors());
     let minority_size = voters.len().saturating_sub(voters.majority_size());
     if minority_size == 0 {
         return Vec::new();
@@ -135,7 +137,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
 
     // Nodes that are down go into the minority, or else it shrinks, so that the majority can work.
     let running: NodeSet =
-        lab.facts.nodes.iter().filter(|node| node.up && !node.paused).map(|node| node.id).collect();
+        lab.run.facts().nodes.iter().filter(|node| node.up && !node.paused).map(|node| node.id).collect();
     let leaves_too_few = |arc: NodeSet| !running.without(arc).is_majority_of(voters);
     let mut arcs: Vec<NodeSet> =
         (0..=minority_size).flat_map(|size| ring_arcs(lab, node, voters, size)).collect();
@@ -144,7 +146,7 @@ fn partitions(lab: &Lab) -> Vec<MenuItem> {
         (leaves_too_few(*arc), Reverse(sizes), walls(*arc, nodes))
     });
     // A separate proposer leaves its rivals on the other side, where they can still get a value chosen.
-    let rivals = nodes.without(lab.facts.config.acceptors());
+    let rivals = nodes.without(lab.run.facts().config.acceptors());
     let with_driver = arcs
         .iter()
         .filter(|arc| arc.contains(node))
@@ -171,7 +173,7 @@ fn walls(group: NodeSet, nodes: NodeSet) -> usize {
 
 /// The stretches of the ring that have `size` voters. They begin at `first`, and then at each earlier node.
 fn ring_arcs(lab: &Lab, first: NodeId, voters: NodeSet, size: usize) -> Vec<NodeSet> {
-    let mut ring: Vec<NodeId> = lab.facts.config.node_ids().collect();
+    let mut ring: Vec<NodeId> = lab.run.facts().config.node_ids().collect();
     ring.rotate_left(first.index());
 
     let mut arcs = Vec::new();

@@ -11,7 +11,7 @@ pub const COMMAND: &str = "cluster option=";
 
 /// The keywords that an option could have instead of its value.
 fn other_values(option: &ProtocolOption, lab: &Lab) -> Vec<&'static str> {
-    let current = option.get(&lab.facts.config);
+    let current = option.get(&lab.run.facts().config);
     option.keywords.iter().copied().filter(|word| *word != current).collect()
 }
 
@@ -22,7 +22,7 @@ pub fn label(option: &ProtocolOption, value: &str) -> UiText {
 fn description(option: &ProtocolOption, lab: &Lab) -> UiText {
     UiText::plain("menu.option-about")
         .with("kind", UiText::plain(format!("option.{}", option.name)))
-        .with("text", option.get(&lab.facts.config))
+        .with("text", option.get(&lab.run.facts().config))
 }
 
 /// A new number or range with which the cluster can start, if the option takes one.
@@ -36,17 +36,19 @@ fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
         &["1", "2"]
     };
 
-    examples.iter().copied().filter(|example| *example != option.get(&lab.facts.config)).find(|example| {
-        let mut setup = lab.session.setup().clone();
-        setup.given_state.clear();
-        option.set(&mut setup.config, example).is_some() && setup.start().is_ok()
-    })
+    examples.iter().copied().filter(|example| *example != option.get(&lab.run.facts().config)).find(
+        |example| {
+            let mut setup = lab.run.session().setup().clone();
+            setup.given_state.clear();
+            option.set(&mut setup.config, example).is_some() && setup.start().is_ok()
+        },
+    )
 }
 
 /// An item for each keyword, and one that asks for a number. Each starts a new run.
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
-    for option in lab.facts.profile.options {
+    for option in lab.run.facts().profile.options {
         let command = format!("{COMMAND}{}=", option.name);
         let mut add = |value, action| {
             items.push(item(label(option, value), action).described(description(option, lab)))

@@ -46,17 +46,17 @@ const ON_SELECTION: [LabAction; 16] = [
 pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = ThemeName::all().map(theme_item).collect();
     items.extend(node_items(lab));
-    items.extend(history_views(lab.facts.profile).map(|view| printed_item(lab, view)));
+    items.extend(history_views(lab.run.facts().profile).map(|view| printed_item(lab, view)));
 
     items.extend(questions::all(lab));
-    if lab.forbidden(&ScriptCommand::Reset).is_none() {
+    if lab.run.mode.forbidden(&ScriptCommand::Reset).is_none() {
         items.extend(sizes(lab));
         items.extend(options::items(lab));
         items.extend(situations::all().map(|situation| situation_item(lab, situation)));
     }
 
     let lines =
-        complete::possible_commands(&lab.session).into_iter().filter(|choice| is_allowed(lab, choice));
+        complete::possible_commands(lab.run.session()).into_iter().filter(|choice| is_allowed(lab, choice));
     items.extend(lines.map(command_item));
     items
 }
@@ -64,11 +64,11 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut rows: Vec<&ActionRow> =
-        Mode::of(lab).rows().filter(|row| row.exists_in(lab.facts.profile)).collect();
+        Mode::of(lab).rows().filter(|row| row.exists_in(lab.run.facts().profile)).collect();
     rows.sort_by_key(|row| {
         ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
     });
-    if lab.is_opened_run() {
+    if lab.run.is_opened_run() {
         // A lecturer returns to the script's start after opening it, and after each experiment.
         rows.sort_by_key(|row| row.action != LabAction::FirstStep);
     }
@@ -99,7 +99,7 @@ fn is_shadowed(row: &ActionRow, lab: &Lab) -> bool {
 /// The items that select a node.
 fn node_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
-    for (node, key) in lab.facts.nodes.iter().zip(DIGITS) {
+    for (node, key) in lab.run.facts().nodes.iter().zip(DIGITS) {
         let select = LabCommand::Select(lab.panes.focus(), Some(Target::Node(node.id)));
         let label = UiText::plain("palette.node").with("node", node.id);
         items.push(MenuItem { key, ..item(label, select).described("help.node") });
@@ -113,8 +113,8 @@ fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
     let needs_argument = choice.needs_more;
     let line = format!("{}{}", choice.text, if needs_argument { " 1" } else { "" });
 
-    let Ok(Some(command)) = parse::parse(&line, &lab.session.grammar()) else { return true };
-    lab.forbidden(&command).is_none()
+    let Ok(Some(command)) = parse::parse(&line, &lab.run.session().grammar()) else { return true };
+    lab.run.mode.forbidden(&command).is_none()
 }
 
 /// The item for a script command. One that needs more arguments opens the prompt.

@@ -8,9 +8,9 @@ use crate::tui::lab::Lab;
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {
-    let history = lab.session.history();
+    let history = lab.run.session().history();
     let mut questions = survey(lab).offered();
-    if let Some((opening, moments)) = &lab.opening_question
+    if let Some((opening, moments)) = &lab.run.opening_question
         && *moments == history.len()
     {
         questions.insert(0, opening.clone());
@@ -29,13 +29,21 @@ pub fn all(lab: &Lab) -> Vec<MenuItem> {
 }
 
 fn survey(lab: &Lab) -> Survey<'_> {
-    Survey::new(lab.session.history(), &lab.facts, focus(lab), lab.cache.narration.description())
+    Survey::new(
+        lab.run.session().history(),
+        lab.run.facts(),
+        focus(lab),
+        lab.run.cache().narration.description(),
+    )
 }
 
 /// What the user is looking at, which decides what the questions are about.
 fn focus(lab: &Lab) -> Focus {
     Focus {
-        first_step: lab.shown_explanation().map_or(lab.facts.step, |explanation| explanation.first_step),
+        first_step: lab
+            .run
+            .shown_explanation()
+            .map_or(lab.run.facts().step, |explanation| explanation.first_step),
         node: lab.selection.node,
         message: lab.selected_message().map(|in_flight| in_flight.message.id()),
     }

@@ -31,10 +31,13 @@ impl Lab {
 
     /// Injects a bug or undoes it, and shows its line.
     pub(crate) fn toggle_bug(&mut self, bug: &'static InjectedBug) {
-        let event =
-            if self.facts.injected_bugs.contains(&bug) { Event::FixBug(bug) } else { Event::InjectBug(bug) };
+        let event = if self.run.facts().injected_bugs.contains(&bug) {
+            Event::FixBug(bug)
+        } else {
+            Event::InjectBug(bug)
+        };
         self.pause();
-        self.run(event.into());
+        self.run_command(event.into());
         if !self.has_refused() {
             self.focus(Pane::Algorithm);
         }
@@ -81,7 +84,7 @@ impl Lab {
 
     /// After the run has moved to another step: shows that step, or the line of the bug that it injected or fixed.
     pub(crate) fn follow_step_in_code(&mut self) {
-        let line = match self.explained_step().map(|step| &step.event) {
+        let line = match self.run.explained_step().map(|step| &step.event) {
             Some(Event::InjectBug(bug) | Event::FixBug(bug)) => self.line_of(bug),
             _ => None,
         };
@@ -100,7 +103,7 @@ impl Lab {
         let lines = self.listing().code.lines().filter(|(_, line)| line.change(bug.name).is_some());
         let (best, _) = lines.min_by_key(|(id, line)| {
             let is_selected = self.algorithm.selected == Some(CodeRow::Line(*id));
-            let is_usual = line.is_usual(self.facts.profile, &self.facts.config);
+            let is_usual = line.is_usual(self.run.facts().profile, &self.run.facts().config);
             (Reverse(is_selected), Reverse(is_usual))
         })?;
         Some(best)

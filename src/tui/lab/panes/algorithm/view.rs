@@ -303,7 +303,7 @@ fn legend_items(listing: &Listing<'_>, cx: Context<'_>) -> Vec<String> {
     if !listing.trace.bugs.is_empty() {
         items.push((marks.bug_acted, "algorithm.legend-acted"));
     }
-    if cx.lab.facts.profile.bugs().next().is_some() {
+    if cx.lab.run.facts().profile.bugs().next().is_some() {
         items.push((marks.changeable, "algorithm.legend-changeable"));
     }
     items.iter().map(|(mark, key)| format!("{mark} {}", cx.catalog.get(key))).collect()
@@ -320,7 +320,7 @@ fn key_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'sta
         keys.push(("enter", label));
     }
     keys.push(("↑↓", "algorithm.select"));
-    if cx.lab.has_bugs() {
+    if cx.lab.run.has_bugs() {
         keys.extend([("/", "keys.find-bug"), ("b", "algorithm.next-changeable")]);
     }
 

@@ -52,13 +52,18 @@ fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     if !queue.contains(&shown.number) {
         return Some(shown);
     }
-    lab.cache.requests.iter().find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
+    lab.run
+        .cache()
+        .requests
+        .iter()
+        .find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
 }
 
 /// The numbers of the last requests to a node that wait together, or that have been left without a reply in one term.
 fn queue_at(node: NodeId, lab: &Lab) -> Vec<u64> {
     let mut taken = lab
-        .facts
+        .run
+        .facts()
         .clients
         .newest_first()
         .filter(|(_, request)| request.node == node && !matches!(request.status, RequestStatus::Refused(_)))
@@ -81,16 +86,16 @@ fn others_in_queue(shown: &AttemptRow, lab: &Lab) -> usize {
 
 /// Whether a request has just been sent, or the last key has ended its wait.
 fn has_news(row: &AttemptRow, lab: &Lab) -> bool {
-    let earlier = lab.cache.facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
+    let earlier = lab.run.cache().facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
     let has_ended = !row.request.is_pending() && earlier.is_none_or(Request::is_pending);
-    row.attempt.sent_at.step == lab.facts.step || has_ended
+    row.attempt.sent_at.step == lab.run.facts().step || has_ended
 }
 
 /// The request that a node's round in the tracker serves.
 fn tracked_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
     let round = lab.tracked_round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
     let ticket = round.ticket.filter(|_| round.owner == Some(node))?;
-    let mut taken = lab.cache.requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
+    let mut taken = lab.run.cache().requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
     taken.rfind(|row| row.node() == node && row.request.ticket == ticket)
 }
 
@@ -101,8 +106,8 @@ fn is_rejected(row: &AttemptRow) -> bool {
 /// The latest request to a node. A rejection is shown only in its own step, so that it hides no waiting client. A client
 /// with an answer does not come back after that, and leaves a former leader when another node takes a request.
 fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let facts = &lab.facts;
-    let newest_first = || lab.cache.requests.iter().rev();
+    let facts = lab.run.facts();
+    let newest_first = || lab.run.cache().requests.iter().rev();
     let is_current =
         |request: &AttemptRow| !is_rejected(request) || request.attempt.sent_at.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;

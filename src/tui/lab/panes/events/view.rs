@@ -11,7 +11,7 @@ use crate::tui::lab::panes::explanation::view::result;
 /// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
 pub fn listed_events(lab: &Lab) -> Vec<Target> {
     let current = lab.current_event();
-    let mut targets = lab.events_by_row();
+    let mut targets = lab.run.events_by_row();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
     targets
 }
@@ -34,7 +34,7 @@ fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
     let catalog = cx.catalog;
     let message = &*flight.message;
     let MessageId(number) = message.id();
-    let shown = cx.lab.cache.diagram.messages.iter().find(|shown| shown.id == number);
+    let shown = cx.lab.run.cache().diagram.messages.iter().find(|shown| shown.id == number);
     // A protocol of another crate may have no labels.
     let Some(label) = shown.map(|shown| &shown.label).filter(|label| catalog.has(&label.key)) else {
         let name_in_paper = message.kind().paper_name;
@@ -64,7 +64,7 @@ fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
 pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
     let from = flight.message.from();
     let to = flight.message.to();
-    let key = match cx.lab.facts.blockage(from, to) {
+    let key = match cx.lab.run.facts().blockage(from, to) {
         _ if flight.held => "lab.delayed",
         Some(Blockage::Down) => "lab.receiver-down",
         Some(Blockage::Cut) => "lab.link-down",
@@ -81,11 +81,11 @@ pub(crate) fn timer_text(cx: Context<'_>, target: Target) -> String {
 
 pub(crate) fn describe_timer(lab: &Lab, target: Target) -> Option<UiText> {
     let Target::Timer(node, index) = target else { return None };
-    let (timer, due) = lab.facts.node(node)?.timers.get(index)?;
-    let time = due.saturating_sub(lab.facts.time);
+    let (timer, due) = lab.run.facts().node(node)?.timers.get(index)?;
+    let time = due.saturating_sub(lab.run.facts().time);
     let key = match timer.is_heartbeat {
         // `→` does not wait for it, so its time would stand still.
-        true if lab.phases.idle_at == Some(lab.cache.moment) => "lab.idle-heartbeat",
+        true if lab.run.phases.idle_at == Some(lab.run.cache().moment) => "lab.idle-heartbeat",
         true => "lab.heartbeat",
         false => "lab.timer",
     };
@@ -100,8 +100,12 @@ pub(crate) fn ready_text(cx: Context<'_>, event: &Event) -> String {
 pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
     let text = match event {
         Event::Request(_, command) => {
-            let key = if lab.opening_request().is_some() { "lab.next-request" } else { "lab.idle-request" };
-            UiText::plain(key).with("value", Tile::named_label(Some(command), &lab.facts.names))
+            let key = if lab.run.opening_request(lab.selection.node).is_some() {
+                "lab.next-request"
+            } else {
+                "lab.idle-request"
+            };
+            UiText::plain(key).with("value", Tile::named_label(Some(command), &lab.run.facts().names))
         }
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),
@@ -112,23 +116,24 @@ pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
 /// The effect of the event that the user has selected, or of crashing the node just selected.
 pub fn preview(cx: Context<'_>) -> Option<String> {
     let lab = cx.lab;
-    if lab.selection.previews_node && lab.facts.node(lab.selection.node)?.up {
+    if lab.selection.previews_node && lab.run.facts().node(lab.selection.node)?.up {
         return crash_preview(cx);
     }
 
-    let event = lab.event(lab.selection.event?)?;
+    let event = lab.run.event(lab.selection.event?)?;
     if lab.is_inspecting() && event.message().is_some() {
         // The inspector says the same.
         return None;
     }
-    let (step, after) = lab.preview(&event)?;
+    let (step, after) = lab.run.preview(&event)?;
     Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx).into())]))
 }
 
 /// Whether a majority would remain after a crash of the selected node, if the protocol needs one.
 fn crash_preview(cx: Context<'_>) -> Option<String> {
     let node = cx.lab.selection.node;
-    let (_, after) = cx.lab.preview(&Event::Crash(node)).filter(|_| cx.lab.facts.decides_by_majority())?;
+    let (_, after) =
+        cx.lab.run.preview(&Event::Crash(node)).filter(|_| cx.lab.run.facts().decides_by_majority())?;
     let after = after.facts();
 
     // Separate acceptors are a majority even while no proposer is up.

@@ -19,7 +19,7 @@ pub fn ask_why(lab: &Lab) -> ActionResult {
 
 /// Goes to the step that is selected in the sequence diagram, or to the one that is being explained.
 pub fn go_to_step(lab: &Lab) -> ActionResult {
-    let current = lab.session.history().cursor();
+    let current = lab.run.session().history().cursor();
     let target = match lab.panes.focus() {
         Pane::InFlight => lab.selected_step(),
         Pane::Explanation => Some(lab.explanation.explained.moment.unwrap_or(current)),

@@ -15,11 +15,11 @@ use crate::tui::widgets::hit_map::HitMap;
 impl Lab {
     /// Explains the selected step of the sequence diagram, or else the one that the words are about.
     pub fn explain(&mut self) {
-        let mut past = CausalHistory::new(self.session.history());
+        let mut past = CausalHistory::new(self.run.session().history());
         let timeline = &past.timeline;
         let selected = self.selected_step().and_then(|step| timeline.step_number_of(step));
         if let Some(number) = selected
-            && self.explained_step().is_none_or(|step| step.number != number)
+            && self.run.explained_step().is_none_or(|step| step.number != number)
         {
             let explained = Explained::of(number, &mut past);
             self.push_explanation(explained);
@@ -29,17 +29,17 @@ impl Lab {
 
     /// Answers a question in the explanation pane.
     pub fn ask(&mut self, question: Question) {
-        let answer = question.answer(&mut CausalHistory::new(self.session.history()), &self.facts);
+        let answer = question.answer(&mut CausalHistory::new(self.run.session().history()), self.run.facts());
         self.show_answer(question.text, answer);
     }
 
     /// Explains how an entry came into a node's log.
     pub(crate) fn explain_entry(&mut self, node: NodeId, index: u64) {
-        let Some(log) = self.facts.profile.log_field else { return };
-        let question = StateLocation::Field(node, log.index(index)).text(self.facts.node(node));
+        let Some(log) = self.run.facts().profile.log_field else { return };
+        let question = StateLocation::Field(node, log.index(index)).text(self.run.facts().node(node));
         let subject = Subject::Part(node, log.index(index));
 
-        match subject.answer(&mut CausalHistory::new(self.session.history()), &self.facts) {
+        match subject.answer(&mut CausalHistory::new(self.run.session().history()), self.run.facts()) {
             Ok(answer) => self.show_answer(question, answer),
             Err(error) => self.refuse(error.message),
         }
@@ -48,7 +48,7 @@ impl Lab {
     /// Shows an answer. It starts a new stack, with only the current step below it.
     fn show_answer(&mut self, question: UiText, answer: WhyAnswer) {
         let explained =
-            Explained::answered(question, answer, &mut CausalHistory::new(self.session.history()));
+            Explained::answered(question, answer, &mut CausalHistory::new(self.run.session().history()));
         self.reset_explanation();
         self.push_explanation(explained);
         self.focus(Pane::Explanation);
@@ -79,14 +79,14 @@ impl Lab {
         if let Some(link) = selected.and_then(|index| explained.links.get(index)) {
             self.push_explanation(Explained::of(
                 link.number,
-                &mut CausalHistory::new(self.session.history()),
+                &mut CausalHistory::new(self.run.session().history()),
             ));
         }
     }
 
     /// Shows another explanation; `esc` returns to the current one.
     fn push_explanation(&mut self, explained: Explained) {
-        self.explanation.add_links(self.session.history());
+        self.explanation.add_links(self.run.session().history());
         let earlier = self.replace_explanation(explained);
         self.explanation.back_stack.push(earlier);
     }

@@ -28,7 +28,7 @@ type Spans = Vec<(String, Style)>;
 pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Context<'_>) {
     let mut lines = caption_lines(cx, area.width.into());
     let height = usize::from(area.height).saturating_sub(lines.len()) as u16;
-    if lines.is_empty() || (height > 0 && cx.lab.shown_explanation().is_some()) {
+    if lines.is_empty() || (height > 0 && cx.lab.run.shown_explanation().is_some()) {
         lines.extend(fitting_lines(cx, Rect { height, ..area }, omits_violation));
     }
     let is_cut_off = lines.len() > usize::from(area.height);
@@ -51,7 +51,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Co
 
 /// The rows that the whole explanation takes, even while it waits for its messages.
 pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
-    let spans = match cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none()) {
+    let spans = match cx.lab.run.shown_explanation().filter(|_| cx.lab.run.introduction().is_none()) {
         Some(explanation) => [styled(explanation, None, cx), undrawn_messages(cx)].concat(),
         None => sentences(cx),
     };
@@ -60,12 +60,12 @@ pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
 
 /// Whether the explanation has to name messages that the trail lacks, and these rows are too few for that.
 pub(crate) fn is_crowded(columns: usize, rows: u16, cx: Context<'_>) -> bool {
-    !cx.lab.cache.trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
+    !cx.lab.run.cache().trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
 }
 
 /// The caption that a script gives the step. It gets its rows before the explanation does.
 fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
-    let caption = cx.lab.caption().unwrap_or_default();
+    let caption = cx.lab.run.caption().unwrap_or_default();
     caption.lines().flat_map(|line| wrap_styled(&[(line.to_string(), cx.theme.accent)], columns)).collect()
 }
 
@@ -74,7 +74,8 @@ fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
 fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
     let mut lines = wrap_styled(&sentences(cx).concat(), columns);
-    let Some(explanation) = cx.lab.shown_explanation().filter(|_| cx.lab.introduction().is_none()) else {
+    let Some(explanation) = cx.lab.run.shown_explanation().filter(|_| cx.lab.run.introduction().is_none())
+    else {
         return lines;
     };
 
@@ -129,13 +130,13 @@ fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCa
 pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     let Context { theme, catalog, lab, .. } = cx;
     // The words wait for the messages that they describe.
-    if lab.cache.held_lanes.is_some() {
+    if lab.run.cache().held_lanes.is_some() {
         return Vec::new();
     }
-    if let Some(text) = lab.introduction() {
+    if let Some(text) = lab.run.introduction() {
         return vec![with_keys(&catalog.format(&text), theme.text, theme)];
     }
-    let Some(explanation) = lab.shown_explanation() else {
+    let Some(explanation) = lab.run.shown_explanation() else {
         return vec![with_keys(&start_advice(cx), theme.text, theme)];
     };
 
@@ -143,8 +144,8 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     sentences.extend(undrawn_messages(cx));
 
     // The detailed level also says what the step sent.
-    if catalog.language.is_detailed() && explanation.first_step == lab.facts.step {
-        let sent = lab.cache.narration.description().and_then(|description| description.sent(catalog));
+    if catalog.language.is_detailed() && explanation.first_step == lab.run.facts().step {
+        let sent = lab.run.cache().narration.description().and_then(|description| description.sent(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
@@ -152,7 +153,7 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
 
 /// The sentences about the messages that the last key has ended, and that the trail lacks.
 fn undrawn_messages(cx: Context<'_>) -> Vec<Spans> {
-    let texts = cx.lab.cache.trail.undrawn.iter().map(|text| cx.catalog.format(text));
+    let texts = cx.lab.run.cache().trail.undrawn.iter().map(|text| cx.catalog.format(text));
     texts.map(|text| vec![(spaced(&text, cx.catalog), cx.theme.text)]).collect()
 }
 
@@ -188,27 +189,27 @@ fn spaced(text: &str, catalog: &MessageCatalog) -> String {
 
 /// What to press before the first step.
 fn start_advice(cx: Context<'_>) -> String {
-    let next_node = cx.lab.next_node();
+    let next_node = cx.lab.run.next_node(cx.lab.selection.node);
     // In a mission, no request is sent unasked.
-    if cx.lab.mode.mission().is_some() && next_node.is_none() {
+    if cx.lab.run.mode.mission().is_some() && next_node.is_none() {
         return cx.catalog.get("mission.start").into();
     }
 
-    let protocol_key = if elects_by_ballot(cx.lab.facts.profile, &cx.lab.facts.config) {
+    let protocol_key = if elects_by_ballot(cx.lab.run.facts().profile, &cx.lab.run.facts().config) {
         "lab.start-elections".into()
     } else {
-        format!("lab.start-{}", cx.lab.facts.profile.name)
+        format!("lab.start-{}", cx.lab.run.facts().profile.name)
     };
 
     // The protocol's own text is about a cluster that starts with empty disks.
-    let setup = cx.lab.session.setup();
+    let setup = cx.lab.run.session().setup();
     let starts_empty = setup.given_state.is_empty() && setup.recording.is_none();
     let uses_protocol_text = starts_empty && next_node.is_some() && cx.catalog.has(&protocol_key);
-    let first_to_time_out = cx.lab.session.first_to_time_out();
-    if uses_protocol_text && cx.lab.facts.has_leaders() && first_to_time_out.len() > 1 {
+    let first_to_time_out = cx.lab.run.session().first_to_time_out();
+    if uses_protocol_text && cx.lab.run.facts().has_leaders() && first_to_time_out.len() > 1 {
         return cx.catalog.fill("lab.start-together", &[("names", first_to_time_out.into())]);
     }
-    let next_facts = next_node.and_then(|node| cx.lab.facts.node(node));
+    let next_facts = next_node.and_then(|node| cx.lab.run.facts().node(node));
     if uses_protocol_text && next_facts.is_some_and(|node| !can_campaign(node)) {
         return cx.catalog.fill("lab.start-electable", &[("names", first_to_time_out.into())]);
     }
@@ -261,8 +262,9 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> O
 
 /// What a step that has not happened yet would do, in one sentence.
 pub fn result(step: &Step, after: &dyn Simulation, cx: Context<'_>) -> String {
-    let mut summary = StepDescription::of_preview(cx.lab.session.history(), step, after).summary_sentence();
-    cx.lab.put_in_known_terms(&mut summary.text);
+    let mut summary =
+        StepDescription::of_preview(cx.lab.run.session().history(), step, after).summary_sentence();
+    cx.lab.run.mode.put_in_known_terms(&mut summary.text);
     summary.render(cx.catalog)
 }
 
@@ -278,7 +280,7 @@ pub fn title(cx: Context<'_>) -> String {
         return title.into();
     }
 
-    let time = shown.step.as_ref().map_or(cx.lab.facts.time, |step| step.time);
+    let time = shown.step.as_ref().map_or(cx.lab.run.facts().time, |step| step.time);
     let number = shown.step.as_ref().map_or(0, |step| step.number);
     let values = [("moment", number.into()), ("time", time.into())];
     format!("{title}   {}", catalog.fill("show.here", &values))
@@ -327,7 +329,8 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
     }
 
     // The description of the explained step is cached.
-    let Some(description) = shown.step_description.as_ref().or(lab.cache.narration.description()) else {
+    let Some(description) = shown.step_description.as_ref().or(lab.run.cache().narration.description())
+    else {
         return;
     };
     if !description.actions.is_empty()

@@ -129,7 +129,7 @@ fn keys(is_abridged: bool, cx: Context<'_>) -> UiText {
     } else {
         "inspect.keys-open"
     };
-    UiText::plain(key).with("count", cx.lab.facts.nodes.len())
+    UiText::plain(key).with("count", cx.lab.run.facts().nodes.len())
 }
 
 fn lines(inspection: &Inspection, columns: usize, length: Length, cx: Context<'_>) -> Vec<Line<'static>> {

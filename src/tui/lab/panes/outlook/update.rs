@@ -25,7 +25,7 @@ impl Lab {
         if let Some(commands) = self.commands_to_selected_outcome()
             && !commands.is_empty()
         {
-            return self.play_in_new_branch(self.session.history().cursor(), &commands);
+            return self.play_in_new_branch(self.run.session().history().cursor(), &commands);
         }
         match self.loss_in_new_run() {
             Some(loss) => self.play_loss(loss),
@@ -47,25 +47,29 @@ impl Lab {
 
     /// Begins the new run, and plays the loss of the entry in a branch of it.
     fn play_loss(&mut self, loss: LossInNewRun) {
-        if let Some(refusal) = self.first_forbidden(&loss.setup) {
+        if let Some(refusal) = self.run.mode.first_forbidden(&loss.setup) {
             return self.refuse(refusal);
         }
         for command in loss.setup {
-            if let Err(stop) = self.run_silently(command) {
+            if let Err(stop) = self.run.edit().run(command) {
                 return self.refuse(stop);
             }
         }
 
-        self.play_and_announce(self.session.history().cursor(), &loss.commands, "outlook.found-in-new-run");
+        self.play_and_announce(
+            self.run.session().history().cursor(),
+            &loss.commands,
+            "outlook.found-in-new-run",
+        );
     }
 
     /// Finds out whether the selected entry can be lost with `batch=1`, by replaying the run with that option.
     fn loss_in_new_run(&self) -> Option<LossInNewRun> {
         let (_, ItemVerdict::Entry(entry)) = self.selected_outcome()? else { return None };
 
-        let mut replay = Session::new(self.session.setup().clone()).ok()?;
+        let mut replay = Session::new(self.run.session().setup().clone()).ok()?;
         let mut setup = Vec::new();
-        for line in self.session.restart_with_batch_size_1() {
+        for line in self.run.session().restart_with_batch_size_1() {
             let Ok(Some(command)) = replay.parse(&line) else { return None };
             replay.run(command.clone(), &mut |_| {}).ok()?;
             setup.push(command);
@@ -100,7 +104,7 @@ impl Lab {
 
         let has_tried_exact = self.exact_outlook().is_some();
         if !has_tried_exact {
-            self.searches.outlook.exact = Some((self.origin(), self.session.exact_outlook()));
+            self.searches.outlook.exact = Some((self.run.origin(), self.run.session().exact_outlook()));
             self.searches.outlook.cached = None;
         }
         if self.has_exact_outlook() { WorkStatus::Finished } else { self.poll_bounded_search() }
@@ -119,8 +123,8 @@ impl Lab {
 
     /// Starts the bounded search for all outcomes of the current step.
     fn start_outlook_search(&self) -> CachedOutlook {
-        let search = OutlookSearch::of(self.session.history(), search::processors());
+        let search = OutlookSearch::of(self.run.session().history(), search::processors());
         let outlook = search.outlook.clone();
-        CachedOutlook { origin: self.origin(), outlook, is_over: false, search: search.in_background() }
+        CachedOutlook { origin: self.run.origin(), outlook, is_over: false, search: search.in_background() }
     }
 }

@@ -59,7 +59,7 @@ fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows)
     rows.target = None;
 
     rows.paragraph(&catalog.format(&verdicts::footnote(exact)), theme.dim);
-    if let Some(text) = cx.lab.facts.why_no_majority() {
+    if let Some(text) = cx.lab.run.facts().why_no_majority() {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
 }

@@ -132,7 +132,7 @@ impl Window {
         let current = lab.current_event();
         let pending = events::view::listed_events(lab);
         // With nothing pending, show what `space` would do next.
-        let idle_event = if pending.is_empty() { lab.ready_event() } else { None };
+        let idle_event = if pending.is_empty() { lab.run.ready_event(lab.selection.node) } else { None };
         let past = lab.row_count();
         let pending_rows = pending.len() + usize::from(idle_event.is_some());
 
@@ -141,7 +141,7 @@ impl Window {
         let first = Scroll { past, pending: pending_rows, chosen_row, chosen_event }.first_visible(room);
 
         // The steps that have happened come first, and the pending events fill the rest.
-        let timeline = Timeline::of(lab.session.history());
+        let timeline = Timeline::of(lab.run.session().history());
         let mut rows = lab.rows(first..first + room, cx.catalog);
         let mut targets: Vec<_> =
             rows.iter().map(|row| timeline.moment_id(row.steps?.last).map(Target::Moment)).collect();
@@ -155,7 +155,7 @@ impl Window {
             && rows.len() < room
         {
             let mark = Mark::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
-            rows.push(Row::pending(mark, events::view::ready_text(cx, &event), &lab.facts));
+            rows.push(Row::pending(mark, events::view::ready_text(cx, &event), lab.run.facts()));
             targets.push(None);
         }
 
@@ -170,12 +170,12 @@ impl Window {
 
 /// The row of a message in flight or of a timer.
 fn pending_row(cx: Context<'_>, target: Target) -> Row {
-    let flight = if let Target::Message(id) = target { cx.lab.in_flight(id) } else { None };
+    let flight = if let Target::Message(id) = target { cx.lab.run.in_flight(id) } else { None };
     if let Some(flight) = flight {
-        return Row::in_flight(flight, &cx.lab.facts, cx.catalog);
+        return Row::in_flight(flight, cx.lab.run.facts(), cx.catalog);
     }
     let node = if let Target::Timer(node, _) = target { node } else { cx.lab.selection.node };
-    Row::pending(Mark::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), &cx.lab.facts)
+    Row::pending(Mark::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.lab.run.facts())
 }
 
 /// Draws the headings, the visible rows, and the legend if there is room.
@@ -193,7 +193,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let has_legend = area.height >= LEGEND_HEIGHT;
     let body = Rect { height: area.height.saturating_sub(1 + u16::from(has_legend)), ..below(area, 1) };
     let window = Window::of(cx, body.height.into());
-    let columns = Columns::fit(area.width.into(), cx.lab.facts.nodes.len(), &window.rows);
+    let columns = Columns::fit(area.width.into(), cx.lab.run.facts().nodes.len(), &window.rows);
     let heading_row =
         draw_hidden_count(painter, Rect { height: 1, ..area }, columns, up, window.hidden_above);
     draw_headings(painter, heading_row, columns, cx);
@@ -250,7 +250,7 @@ fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Co
         put_heading(painter, area, result, catalog.get("sequence.result"), theme.dim);
     }
 
-    for node in &cx.lab.facts.nodes {
+    for node in &cx.lab.run.facts().nodes {
         let is_last = node.id.index() + 1 == columns.lanes.count;
         let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.pitch - 1 };
         let name = cut(node.name(), room, "");
@@ -332,7 +332,7 @@ fn put_cell(painter: &mut Painter<'_>, line: Rect, columns: Range<usize>, text: 
 
 /// For each row, the mark of a cause or an effect of the chosen step, or nothing.
 fn cause_marks(cx: Context<'_>, rows: &[Row]) -> Vec<&'static str> {
-    let timeline = Timeline::of(cx.lab.session.history());
+    let timeline = Timeline::of(cx.lab.run.session().history());
     let Some(chosen) = cx.lab.marked_step().and_then(|step| timeline.step_number_of(step)) else {
         return vec![""; rows.len()];
     };

@@ -15,7 +15,7 @@ const ROOMY_ROWS: u16 = 4;
 
 /// Draws the legend in the last row, unless the branches need it. Returns the room that is left for them.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) -> Rect {
-    let session = &cx.lab.session;
+    let session = cx.lab.run.session();
     let rows = session.history().branches().len() + session.other_runs().count();
     let has_spare_row = usize::from(area.height) > rows;
     if !has_spare_row && area.height < ROOMY_ROWS {
@@ -43,6 +43,6 @@ pub fn text(cx: Context<'_>, wording: Wording) -> String {
         ("here", glyphs.here),
     ];
     let values = signs.map(|(name, sign)| (name, String::from(sign).into())).into();
-    let key = if cx.lab.facts.has_leaders() { "pane.about-time" } else { "pane.about-time-leaderless" };
+    let key = if cx.lab.run.facts().has_leaders() { "pane.about-time" } else { "pane.about-time-leaderless" };
     wording.format(&UiText::new(key, values), cx.catalog)
 }

@@ -51,7 +51,7 @@ impl Lab {
         if has_ended {
             verdicts.search = None;
         }
-        self.cache.hint = self.suggestion();
+        self.update_hint();
 
         // The user may have asked to watch the failing run before there was one.
         let has_answer = has_ended || self.failing_run().is_some();

@@ -24,9 +24,9 @@ pub fn rows(cx: Context<'_>) -> Vec<Row<'_>> {
     let catalog = cx.catalog;
     if !cx.lab.shows_verdicts() {
         // While a failing run is played, the only verdict is about that run.
-        let Some(story) = cx.lab.story().filter(|story| story.is_failing()) else { return Vec::new() };
+        let Some(story) = cx.lab.run.story().filter(|story| story.is_failing()) else { return Vec::new() };
         let Some(finding) = &story.subject.finding else { return Vec::new() };
-        let is_over = cx.lab.facts.step >= story.last_step;
+        let is_over = cx.lab.run.facts().step >= story.last_step;
         let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
         let text = failure_text(run, finding, cx);
         return vec![Row { label: None, text, has_failed: true }];
@@ -52,7 +52,7 @@ pub fn rows(cx: Context<'_>) -> Vec<Row<'_>> {
 /// The row for one verdict. `summary` is the text for a search that has ended without a failure.
 fn verdict_row<'a>(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'a>) -> Row<'a> {
     if let Some(finding) = &verdict.finding {
-        let mut violations = cx.lab.facts.safety.violations.iter();
+        let mut violations = cx.lab.run.facts().safety.violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
         let run = if fails_here { "algorithm.this-run" } else { "algorithm.another-run" };
         return Row { label: None, text: failure_text(run, finding, cx), has_failed: true };
@@ -81,7 +81,7 @@ fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> Str
         }
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
     };
-    let has_bug = !cx.lab.facts.injected_bugs.is_empty();
+    let has_bug = !cx.lab.run.facts().injected_bugs.is_empty();
     if finding.is_baseline && has_bug {
         catalog.fill("algorithm.baseline", &[("verdict", text.into())])
     } else {
@@ -139,9 +139,10 @@ pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
 /// What was and was not tried, and how to ask something else.
 pub fn notes(cx: Context<'_>) -> Vec<String> {
     let Context { catalog, lab, .. } = cx;
-    let is_unchanged = lab.facts.injected_bugs.is_empty() && lab.session.setup().program.is_none();
+    let is_unchanged =
+        lab.run.facts().injected_bugs.is_empty() && lab.run.session().setup().program.is_none();
     let mut notes: Vec<String> = Vec::new();
-    if is_unchanged && lab.has_bugs() && lab.failing_run().is_none() {
+    if is_unchanged && lab.run.has_bugs() && lab.failing_run().is_none() {
         notes.push(catalog.get("algorithm.no-bug-yet").into());
     }
 

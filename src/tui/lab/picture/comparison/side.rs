@@ -32,16 +32,16 @@ impl<'a> Side<'a> {
     /// The user's run and the other one.
     pub fn both(cx: Context<'a>) -> Option<[Side<'a>; 2]> {
         let Context { catalog, lab, .. } = cx;
-        let (twin, other) = lab.session.twin().zip(lab.compared_run.as_ref())?;
-        let history = lab.session.history();
+        let (twin, other) = lab.run.session().twin().zip(lab.run.compared_run())?;
+        let history = lab.run.session().history();
 
         let [title, other_title] = match other.kind {
             OtherRun::Branch(_) => twin.names(history, catalog),
             OtherRun::Bugs(_) | OtherRun::SameFaults(Variation::Bugs) => {
-                [&*lab.facts, &other.facts].map(|facts| bugs_title(facts, catalog))
+                [&**lab.run.facts(), &other.facts].map(|facts| bugs_title(facts, catalog))
             }
             OtherRun::Cluster(_) | OtherRun::SameFaults(_) => {
-                twin.titles(history, [&lab.facts, &other.facts], catalog)
+                twin.titles(history, [lab.run.facts(), &other.facts], catalog)
             }
         };
         let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
@@ -53,16 +53,17 @@ impl<'a> Side<'a> {
             }
         });
         let has_other_protocol = other.kind == OtherRun::SameFaults(Variation::Protocol);
-        let retries = retry_remark(&lab.facts, catalog).filter(|_| has_other_protocol);
-        let reads = read_remark(&lab.cache.requests, &other.requests, catalog).filter(|_| has_other_protocol);
+        let retries = retry_remark(lab.run.facts(), catalog).filter(|_| has_other_protocol);
+        let reads =
+            read_remark(&lab.run.cache().requests, &other.requests, catalog).filter(|_| has_other_protocol);
         Some([
             Side {
                 title,
-                state: state(&lab.facts, cx).unwrap_or_default(),
-                facts: &lab.facts,
-                table: &lab.cache.overview.table,
-                requests: &lab.cache.requests,
-                remark: idle_remark(&lab.facts, catalog).filter(|_| has_same_faults).or(retries),
+                state: state(lab.run.facts(), cx).unwrap_or_default(),
+                facts: lab.run.facts(),
+                table: &lab.run.cache().overview.table,
+                requests: &lab.run.cache().requests,
+                remark: idle_remark(lab.run.facts(), catalog).filter(|_| has_same_faults).or(retries),
             },
             Side {
                 title: other_title,
@@ -138,7 +139,7 @@ pub(super) fn has_leader_in_title(facts: &Facts) -> bool {
 }
 
 fn compares_option(cx: Context<'_>) -> bool {
-    let kind = cx.lab.compared_run.as_ref().map(|other| &other.kind);
+    let kind = cx.lab.run.compared_run().map(|other| &other.kind);
     matches!(kind, Some(OtherRun::SameFaults(variation)) if *variation != Variation::Protocol)
 }
 
@@ -151,10 +152,10 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
 
 /// Says why a bug makes no difference here, or how to see its point.
 fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
-    if cx.lab.session.twin()?.hides_timer_bug(cx.lab.session.history()) {
+    if cx.lab.run.session().twin()?.hides_timer_bug(cx.lab.run.session().history()) {
         return Some(cx.catalog.get("versus.timeouts-copied").into());
     }
-    (super::is_safe(other) && cx.lab.compared_bug().is_some())
+    (super::is_safe(other) && cx.lab.run.compared_bug().is_some())
         .then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 

@@ -59,7 +59,8 @@ fn false_hints_counts_and_verdicts_are_refuted() {
     let mut results = Results::default();
     for (script, text) in &cases {
         let audit = open(script, "", &mut results);
-        let claim = Claim { raw: &audit.raw(), text, round: lab(&audit.app).cache.overview.rounds.first() };
+        let claim =
+            Claim { raw: &audit.raw(), text, round: lab(&audit.app).run.cache().overview.rounds.first() };
         assert_eq!(claim.holds(), Some(false), "{script}");
     }
     conclude(&results, &[]);
@@ -92,7 +93,7 @@ fn false_and_incomplete_stall_notices_are_refuted() {
     for (script, keys, notice, fault) in cases {
         let audit = open(script, keys, &mut results);
         let mut verdicts =
-            stalls::verdicts(&notice, lab(&audit.app).cache.overview.rounds.last(), &audit.raw());
+            stalls::verdicts(&notice, lab(&audit.app).run.cache().overview.rounds.last(), &audit.raw());
         verdicts.retain(|(_, holds)| *holds != Some(true));
         assert_eq!(verdicts, [(String::from(fault), Some(false))], "{script}");
     }

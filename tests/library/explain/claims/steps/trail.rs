@@ -24,7 +24,7 @@ fn open(session: Session) -> Lab {
 }
 
 fn rows(lab: &Lab) -> Rows {
-    lab.cache.trail.rows.iter().map(|row| row.steps.clone()).collect()
+    lab.run.cache().trail.rows.iter().map(|row| row.steps.clone()).collect()
 }
 
 fn step(trace: &Trace, number: u64) -> &Step {
@@ -109,8 +109,8 @@ fn must_be_drawn(step: &Step) -> bool {
 
 /// What is wrong with the row that the lab's current step has opened or joined.
 fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
-    let last = step(trace, lab.facts.step);
-    let Some(row) = lab.cache.trail.rows.iter().find(|row| row.steps.contains(&last.number)) else {
+    let last = step(trace, lab.run.facts().step);
+    let Some(row) = lab.run.cache().trail.rows.iter().find(|row| row.steps.contains(&last.number)) else {
         let rules: Vec<_> = last.reasons.iter().map(|it| it.rule.name).collect();
         return must_be_drawn(last).then(|| format!("a step with the rules {rules:?} is missing"));
     };
@@ -168,8 +168,8 @@ fn is_true_of_row(text: &UiText, row: &[u64], trace: &Trace) -> bool {
 
 /// The trail draws what the words lead with, and after a jump they skip idle heartbeats.
 fn repeat_last_step(lab: &mut Lab) {
-    lab.run(ScriptCommand::Back(1));
-    lab.run(ScriptCommand::Forward(1));
+    lab.run_command(ScriptCommand::Back(1));
+    lab.run_command(ScriptCommand::Forward(1));
 }
 
 fn refute(protocol: &str) {
@@ -189,22 +189,22 @@ fn refute(protocol: &str) {
         let mut lab = open(session);
         let mut seen = Vec::new();
         for number in 1..=length {
-            lab.run(ScriptCommand::Forward(1));
+            lab.run_command(ScriptCommand::Forward(1));
             let misordered = misorder(&rows(&lab), &trace).map(String::from);
             if let Some(fault) = misordered.or_else(|| fault_of_last_step(&lab, &trace)) {
                 faults.entry(fault).or_insert(format!("seed {seed}, step {number}"));
             }
-            seen.push((lab.cache.moment, lab.cache.trail.rows.clone()));
+            seen.push((lab.run.cache().moment, lab.run.cache().trail.rows.clone()));
         }
         assert_eq!(rows(&at_once), rows(&lab), "seed {seed}");
 
         // Each jump comes from another branch.
         for _ in 0..3 {
             let (moment, expected) = random.one_of(&seen);
-            lab.run(ScriptCommand::Goto(moment as u64));
+            lab.run_command(ScriptCommand::Goto(moment as u64));
             repeat_last_step(&mut lab);
-            assert_eq!(lab.cache.trail.rows, expected, "seed {seed}, moment {moment}");
-            lab.run(Event::Crash(NodeId::new(2).unwrap()).into());
+            assert_eq!(lab.run.cache().trail.rows, expected, "seed {seed}, moment {moment}");
+            lab.run_command(Event::Crash(NodeId::new(2).unwrap()).into());
             lab.play_phase();
         }
     }
@@ -246,7 +246,7 @@ fn the_trails_of_the_other_protocols_are_true() {
 fn rows_that_are_joined_without_a_guard_are_refuted() {
     let script = ["fire n1 election", "fire n3 election", "deliver n3>n2 vote", "deliver n1>n2 vote"];
     let lab = open(session("raft", &[], &script));
-    let trace = Trace::of(lab.session.history());
+    let trace = Trace::of(lab.run.session().history());
 
     assert_eq!(rows(&lab), [vec![1], vec![2, 3], vec![4]]);
     assert_eq!(misorder(&vec![vec![1, 4], vec![2, 3]], &trace), Some("a lifeline is out of order"));
@@ -266,7 +266,7 @@ fn an_idle_cluster_keeps_no_row() {
             let before = rows(&lab);
 
             lab.play_phase();
-            lab.run(lab.session.parse("run 1s").unwrap().unwrap());
+            lab.run_command(lab.run.session().parse("run 1s").unwrap().unwrap());
             assert!(!before.is_empty());
             // The words lead with the last heartbeat or its reply, and only those are drawn.
             let after = rows(&lab);

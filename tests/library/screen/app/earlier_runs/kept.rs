@@ -58,9 +58,9 @@ fn listed_scripts(app: &mut App) -> Vec<String> {
 fn look_at_row(app: &mut App, index: usize) -> String {
     open_row(app, index);
     assert!(lab(app).notice.is_none(), "row {index}: {:?}", lab(app).notice);
-    let script = lab(app).session.script();
+    let script = lab(app).run.session().script();
     let header = screen(app, WIDE).lines().next().unwrap().to_string();
-    let step = format!("step {}", lab(app).facts.step);
+    let step = format!("step {}", lab(app).run.facts().step);
     leave(app);
 
     // The row says what the header does.
@@ -118,7 +118,7 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<St
         let had_open_lab = app.previous_lab.is_some();
         open_row(app, random.below(range));
 
-        let continued = lab(app).session.script();
+        let continued = lab(app).run.session().script();
         let was_open = had_open_lab && app.previous_lab.is_none();
         let index = to_list.iter().position(|script| *script == continued);
         resumed = index.map(|index| to_list.remove(index)).filter(|_| !was_open);
@@ -126,13 +126,13 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<St
 
     let choices = if random.below(3) == 0 { &KEYS[..] } else { &KEYS[..6] };
     mark(app, 2 * sitting);
-    let (keys, starts) = (random.one_of(choices), lab(app).session.run_generation());
-    let (earlier_run, earlier_script) = (lab(app).session.run_name(), lab(app).session.script());
+    let (keys, starts) = (random.one_of(choices), lab(app).run.session().run_generation());
+    let (earlier_run, earlier_script) = (lab(app).run.session().run_name(), lab(app).run.session().script());
     press_without_frames(app, keys);
-    let has_begun_run = lab(app).session.run_generation() > starts && !keys.contains("switch");
-    if lab(app).session.run_name() != earlier_run {
+    let has_begun_run = lab(app).run.session().run_generation() > starts && !keys.contains("switch");
+    if lab(app).run.session().run_name() != earlier_run {
         // A run to which the user returns is listed as it is afterward.
-        to_list.retain(|left| !is_continued_by(left, &lab(app).session));
+        to_list.retain(|left| !is_continued_by(left, lab(app).run.session()));
         to_list.push(earlier_script);
     } else {
         to_list.extend(resumed.filter(|_| has_begun_run));
@@ -140,7 +140,7 @@ fn use_lab(app: &mut App, sitting: usize, random: &mut Rng, to_list: &mut Vec<St
 
     mark(app, 2 * sitting + 1);
     press_without_frames(app, random.one_of(&["", "←", "u"]));
-    let script = lab(app).session.script();
+    let script = lab(app).run.session().script();
     to_list.push(script.clone());
     leave(app);
     script
@@ -241,7 +241,7 @@ fn a_given_state_stays_in_the_list_if_the_resumed_run_changes_it() {
         let mut app = restart(app, folder.path());
         resume(&mut app);
         press_without_frames(&mut app, &format!("`:{command}` enter"));
-        let second = lab(&app).session.script();
+        let second = lab(&app).run.session().script();
 
         let mut app = restart(app, folder.path());
         assert_eq!(listed_scripts(&mut app), [second, first], "{command}");
@@ -305,7 +305,7 @@ fn a_typed_cluster_command_may_end_with_a_full_stop() {
     write_journals(folder.path(), &[("lab-1.synod", journal)]);
     let mut app = start(folder.path());
     resume(&mut app);
-    assert_eq!(lab(&app).facts.down().to_string(), "n5");
+    assert_eq!(lab(&app).run.facts().down().to_string(), "n5");
 }
 
 #[test]
@@ -324,7 +324,7 @@ fn a_state_folder_of_version_0_16_opens_whole_and_keeps_its_order() {
     write_journals(folder.path(), &journals);
     let mut app = start(folder.path());
     resume(&mut app);
-    assert_eq!(lab(&app).session.script(), rows[0]);
+    assert_eq!(lab(&app).run.session().script(), rows[0]);
 
     let mut app = restart(app, folder.path());
     assert_eq!(listed_scripts(&mut app), rows);
@@ -350,7 +350,8 @@ fn a_journal_that_is_old_or_damaged_is_continued_by_the_script_of_its_run_and_an
         resume(&mut app);
         press_without_frames(&mut app, "2 k");
 
-        let expected = if keeps_text { format!("{journal}crash n2\n") } else { lab(&app).session.script() };
+        let expected =
+            if keeps_text { format!("{journal}crash n2\n") } else { lab(&app).run.session().script() };
         drop(app);
         assert_eq!(fs::read_to_string(folder.path().join("lab-21.synod")).unwrap(), expected);
         assert_eq!(fs::read_to_string(folder.path().join("lab-1.synod")).unwrap(), journal);

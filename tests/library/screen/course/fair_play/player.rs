@@ -69,7 +69,7 @@ impl Player {
     }
 
     pub fn stage(&self) -> Option<Stage> {
-        Some(self.state.screens.lab()?.mode.mission()?.stage)
+        Some(self.state.screens.lab()?.run.mode.mission()?.stage)
     }
 
     /// The learner's moves in the current task.

@@ -32,12 +32,12 @@ pub(super) enum Patience {
 
 /// The events since the start of the lesson.
 fn events(app: &App) -> Vec<Event> {
-    let history = lab(app).session.history();
+    let history = lab(app).run.session().history();
     history.path(history.cursor()).iter().map(|id| history.moment(*id).unwrap().event.clone()).collect()
 }
 
 fn can_any_arrive(app: &App) -> bool {
-    lab(app).facts.messages.iter().any(|flight| lab(app).arrives(flight))
+    lab(app).run.facts().messages.iter().any(|flight| lab(app).run.arrives(flight))
 }
 
 /// Presses the keys that the offer on the screen names.
@@ -110,7 +110,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
         if is_solved(app) {
             return moves;
         }
-        let goal = lab(app).mode.mission().unwrap().line.clone();
+        let goal = lab(app).run.mode.mission().unwrap().line.clone();
         let must_go_back = stage(app) != Stage::Open;
         let Some(offer) = ask(app) else {
             assert!(matches!(lab(app).notice, Some(Notice::GoalHint(_))), "{place}\n{}", screen(app, NORMAL));
@@ -127,7 +127,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
 
         assert!(!must_go_back, "{place}: a move is offered above “{goal}”");
         offered_goals.insert(goal);
-        let (seen, before) = (screen(app, NORMAL), lab(app).facts.clone());
+        let (seen, before) = (screen(app, NORMAL), lab(app).run.facts().clone());
         press_named_keys(app, &seen, patience);
         until_quiet(app);
 
@@ -143,14 +143,14 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
 
 /// Accepts an offer and takes it back, so that the played move may lie ahead. False if that move has reached an ending.
 fn take_back_played_move(app: &mut App, random: &mut Rng) -> bool {
-    let (step, endings_before) = (lab(app).facts.step, endings(app));
+    let (step, endings_before) = (lab(app).run.facts().step, endings(app));
     if ask_for_offer(app) == JUMP {
         return true;
     }
     press_without_frames(app, "enter");
     until_quiet(app);
 
-    let steps_back = format!("←*{}", lab(app).facts.step - step);
+    let steps_back = format!("←*{}", lab(app).run.facts().step - step);
     press_without_frames(app, random.one_of(&["u", &steps_back, &steps_back]));
     endings(app) == endings_before
 }

@@ -49,7 +49,7 @@ fn an_offer_does_not_repeat_a_value_that_a_log_holds() {
     for language in Language::all() {
         let mut app = open("lose-a-write", language);
         press_without_frames(&mut app, "c enter → → 3 k c enter → → r t →*4");
-        assert_eq!(lab(&app).next_value(), "balance+=10");
+        assert_eq!(lab(&app).run.next_value(), "balance+=10");
 
         // The solution's next value is +20, which n1 and n2 hold.
         let moves = follow_by_hand(&mut app, Patience::UntilAllArrive, "lose-a-write");

@@ -20,7 +20,7 @@ fn reload(closed: &State, opened: &mut State) {
 fn position(app: &App) -> String {
     let goals: Vec<bool> =
         app.screens.lesson().unwrap().runner.conditions().iter().map(|(_, is_met)| *is_met).collect();
-    let facts = &lab(app).facts;
+    let facts = lab(app).run.facts();
     format!("step {}, {goals:?}, {:?}, {:?}", facts.step, stage(app), facts.nodes)
 }
 
@@ -101,7 +101,7 @@ fn reload_on_every_page(id: &str) {
         let [before, after] = [&tab, &opened].map(|state| {
             let runner = &state.screens.lesson().unwrap().runner;
             // While the lab is open, it has the learner's run.
-            let step = state.screens.lab().map_or_else(|| runner.facts().step, |lab| lab.facts.step);
+            let step = state.screens.lab().map_or_else(|| runner.facts().step, |lab| lab.run.facts().step);
             (runner.position(), runner.chosen(), state.screens.lab().is_some(), step)
         });
         assert_eq!(after, before, "{id}");
@@ -130,7 +130,8 @@ fn a_reload_keeps_every_run_of_the_lab_and_lists_none_twice() {
         press_without_frames(&mut tab, keys);
         let closed = std::mem::replace(&mut tab, home(&folder));
         reload(&closed, &mut tab);
-        let [before, after] = [&closed, &tab].map(|state| state.screens.lab().unwrap().session.script());
+        let [before, after] =
+            [&closed, &tab].map(|state| state.screens.lab().unwrap().run.session().script());
         assert_eq!(after, before, "{keys}");
     }
     drop(tab);

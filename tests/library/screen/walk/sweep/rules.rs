@@ -51,7 +51,7 @@ fn without_blanks(text: &str) -> String {
 }
 
 fn grid<'a>(picture: &Picture<'a>) -> &'a Grid {
-    &picture.lab.cache.overview.table.grid
+    &picture.lab.run.cache().overview.table.grid
 }
 
 /// The row of the table's headings and the rows below it, if it has columns for the entries or ballots.
@@ -122,7 +122,8 @@ fn pointers_have_remarks(picture: &Picture<'_>) -> Verdict {
 
 fn ballots_name_their_acceptors(picture: &Picture<'_>) -> Verdict {
     let logs = picture.layout.logs;
-    let has_bands = picture.lab.facts.profile.liveness.is_single_decree && table_rows(picture).is_none();
+    let has_bands =
+        picture.lab.run.facts().profile.liveness.is_single_decree && table_rows(picture).is_none();
     let is_framed = has_frames(picture.buffer.area) && !logs.is_empty() && logs != picture.layout.table;
     if !has_bands || !is_framed || picture.lanes().is_empty() || !picture.layout.panel.is_empty() {
         return None;
@@ -190,7 +191,7 @@ fn results_have_a_body(picture: &Picture<'_>) -> Verdict {
     let card = picture.cards.first().filter(|_| !picture.layout.map.is_empty())?;
     let last_card_row = Rect { y: card.bottom() - 1, height: 1, ..picture.layout.map };
     let has_heading = picture.text(last_card_row).contains(picture.catalog.get("trail.result"));
-    (has_heading && !picture.lab.cache.trail.rows.is_empty()).then(|| picture.trail_rows() > 0)
+    (has_heading && !picture.lab.run.cache().trail.rows.is_empty()).then(|| picture.trail_rows() > 0)
 }
 
 fn menu_has_its_rows(picture: &Picture<'_>) -> Verdict {
@@ -249,13 +250,13 @@ fn labels_adjoin_their_arrows(picture: &Picture<'_>) -> Verdict {
 
 fn trail_keeps_its_room(picture: &Picture<'_>) -> Verdict {
     let lanes = picture.lanes();
-    if lanes.height < 8 || picture.lab.facts.messages.is_empty() {
+    if lanes.height < 8 || picture.lab.run.facts().messages.is_empty() {
         return None;
     }
     let has_heading =
         picture.lane_rows.iter().any(|row| row.contains(picture.catalog.get("lanes.in-flight")));
     // A short picture shows a standing wall rather than the rows from before it.
-    let newest_first = picture.lab.cache.trail.rows.iter().rev();
+    let newest_first = picture.lab.run.cache().trail.rows.iter().rev();
     let hides_earlier_rows = is_cut(picture.app) && lanes.height <= 12;
     let wanted = newest_first.take_while(|row| !hides_earlier_rows || row.groups.len() > 1).take(3).count();
     Some(has_heading && picture.trail_rows() >= wanted)
@@ -289,7 +290,8 @@ fn trail_gives_up_only_what_it_must(picture: &Picture<'_>) -> Verdict {
         return None;
     }
     // A command needs a numbered row for each message.
-    let needs_more_rows = picture.lab.panes.is_typing_command() && !picture.lab.facts.messages.is_empty();
+    let needs_more_rows =
+        picture.lab.panes.is_typing_command() && !picture.lab.run.facts().messages.is_empty();
     let has_less_room = lanes.height < resting.lanes.height || needs_more_rows;
     // One blank row sets the divider apart, and another one the table.
     Some(picture.trail_rows() >= resting.trail_rows || (has_less_room && picture.blank_rows() <= 2))

@@ -86,7 +86,8 @@ impl Menu {
         let mut x = edge.x + indent;
         for entry in &self.tabs {
             let name = entry.profile.name;
-            let style = if name == cx.lab.facts.profile.name { cx.theme.highlight } else { cx.theme.dim };
+            let style =
+                if name == cx.lab.run.facts().profile.name { cx.theme.highlight } else { cx.theme.dim };
             let tab = format!(" {} ", cx.catalog.format(&protocol_name(entry)));
             let end = painter.put(edge, (x, edge.y), &tab, style);
 
@@ -125,7 +126,7 @@ fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: C
 
         // A title alone would say nothing.
         if code > 1 {
-            excerpt.draw(painter, cut_top(&mut area, code), Pseudocode::of(cx.lab.facts.profile));
+            excerpt.draw(painter, cut_top(&mut area, code), Pseudocode::of(cx.lab.run.facts().profile));
             area = below(area, gap);
         }
     }

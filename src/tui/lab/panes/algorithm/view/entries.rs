@@ -64,7 +64,7 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
     let catalog = cx.catalog;
     let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
     if listing.trace.handler == Some(index)
-        && let Some(step) = cx.lab.explained_step()
+        && let Some(step) = cx.lab.run.explained_step()
         && let (Event::Deliver(_), Some(message)) = (&step.event, step.message.as_deref())
     {
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
@@ -77,7 +77,7 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
 
 /// The option that a row needs, if it is off.
 fn option_hint(option: &str, cx: Context<'_>) -> Option<String> {
-    let facts = &cx.lab.facts;
+    let facts = cx.lab.run.facts();
     if crate::explain::pseudocode::is_set(option, facts.profile, &facts.config) {
         return None;
     }
@@ -195,16 +195,16 @@ fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
         return None;
     };
 
-    let (_, node) = cx.lab.explained_step()?.before_and_after.as_ref()?;
+    let (_, node) = cx.lab.run.explained_step()?.before_and_after.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
     Some(labels::list_entries(&entries, &|entry| labels::short_value(entry, &node.names)).into())
 }
 
 /// Warnings about injected bugs that do more in this run than the diff shows.
 pub fn caveats(cx: Context<'_>) -> Vec<String> {
-    let format = cx.lab.facts.config.format;
+    let format = cx.lab.run.facts().config.format;
     let mut caveats = Vec::new();
-    for bug in &cx.lab.facts.injected_bugs {
+    for bug in &cx.lab.run.facts().injected_bugs {
         if format.widens_bug(bug.name) {
             let values = [("format", format.number().into()), ("name", String::from(bug.name).into())];
             caveats.push(cx.catalog.fill("algorithm.old-format", &values));
@@ -215,7 +215,7 @@ pub fn caveats(cx: Context<'_>) -> Vec<String> {
 
 /// The node and the number of the explained step, if it ran any of the pseudocode.
 pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
-    let step = cx.lab.explained_step()?;
+    let step = cx.lab.run.explained_step()?;
     let is_shown = (0..listing.code.handlers.len()).any(|index| listing.trace.includes(index));
     if !is_shown {
         return None;

@@ -1,31 +1,30 @@
 //! Recomputes everything that the lab shows about the current step, so that drawing a frame needs no replay and
 //! no pass over a log.
 //!
-//! *Facts* are the state of the cluster at one step, and a *moment* is the id of that step in the history. An earlier
-//! state has to be rebuilt by replaying the run, which is slow. So after a move forward, the facts that were
+//! An earlier state has to be rebuilt by replaying the run, which is slow. So after a move forward, the facts that were
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
-use super::Lab;
+use super::LabRun;
 use super::narration::{Arrival, Narration};
-use super::panes::Pane;
-use super::picture::map::HeldLanes;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::overview::{self, Before, RecentMessages};
 use crate::diagram::trail::shown::TrailRow;
 use crate::diagram::trail::unfolding::FoldedAttempt;
 use crate::diagram::{Diagram, Visibility};
 use crate::model::overview::{NodeTable, Overview, RivalStatus};
-use crate::model::{DiagramPosition, Facts, MessageId, NodeId, UiText};
+use crate::model::{DiagramPosition, Facts, MessageId, UiText};
 use crate::session::Session;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::sim::history::MomentId;
+use crate::sim::history::bookmark::HistoryPosition;
+use crate::tui::lab::picture::map::HeldLanes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The number of attempts from which the clients above the cards are chosen.
 const RECENT_ATTEMPTS: usize = 8;
 
-/// What [`Lab::refresh`] has computed from the current step.
+/// What [`LabRun::catch_up`] has computed from the current step.
 #[derive(Clone, Debug)]
 pub struct Cache {
     /// The number of runs that the session had started. A change means a new run.
@@ -39,15 +38,15 @@ pub struct Cache {
     /// The round tracker and the node table. It is large, so a transition shares it.
     pub overview: Arc<Overview>,
     /// The latest attempts of clients, oldest first.
-    pub(super) requests: Vec<AttemptRow>,
+    pub(crate) requests: Vec<AttemptRow>,
     /// The map.
     pub diagram: Diagram,
     /// Set only in the copy that a transition shows.
-    pub(super) held_lanes: Option<HeldLanes>,
-    pub(super) narration: Narration,
+    pub(crate) held_lanes: Option<HeldLanes>,
+    /// In that copy, the step that the last key has led to.
+    pub(super) transition_end: Option<MomentId>,
+    pub(crate) narration: Narration,
     pub trail: ShownTrail,
-    /// What to try next.
-    pub hint: Option<UiText>,
     /// The first client command that was not used before on this path.
     pub unused_value: String,
 }
@@ -57,21 +56,19 @@ pub struct Cache {
 pub struct ShownTrail {
     pub rows: Vec<Arc<TrailRow>>,
     /// The futile attempts that those rows only count, the latest first.
-    pub(super) folded: Vec<FoldedAttempt>,
+    pub(crate) folded: Vec<FoldedAttempt>,
     /// The messages of rival candidates that were in flight at that step.
-    pub(super) rivals_in_flight: BTreeMap<MessageId, RivalStatus>,
-    /// The [background](super::picture::trail::background_messages) among those messages.
-    pub(super) background: Vec<u64>,
+    pub(crate) rivals_in_flight: BTreeMap<MessageId, RivalStatus>,
+    /// The [background](super::trail::background_messages) among those messages.
+    pub(crate) background: Vec<u64>,
     /// The sentences about the messages that the last key has ended, and for which the rows have no place.
-    pub(super) undrawn: Vec<UiText>,
+    pub(crate) undrawn: Vec<UiText>,
     /// The step at which the last key began.
     pub recent_after: u64,
-    /// The rows below the cards that the last key and the messages in flight need.
-    pub(super) least_height: u16,
 }
 
 impl Cache {
-    /// A cache that [`Lab::follow_history`] has yet to fill.
+    /// A cache that [`LabRun::follow_history`] has yet to fill.
     pub(super) fn new(session: &Session, facts: &Facts) -> Cache {
         Cache {
             start: session.run_generation(),
@@ -82,75 +79,114 @@ impl Cache {
             requests: Vec::new(),
             diagram: map_diagram(facts),
             held_lanes: None,
+            transition_end: None,
             narration: Narration::default(),
             trail: ShownTrail::default(),
-            hint: None,
             unused_value: String::new(),
         }
     }
 }
 
-impl Lab {
-    /// Updates everything that depends on the current step. The selection stays if possible.
-    pub fn refresh(&mut self) {
-        self.refresh_after(Arrival::Command(self.cache.moment));
+/// What the run has found when it caught up with its session.
+pub(crate) struct Progress {
+    /// Whether the current step is another one.
+    pub has_moved: bool,
+    /// The index of the branch whose recorded steps a new branch has left behind.
+    pub left_branch: Option<usize>,
+}
+
+/// A copy of the run's state at one step, which a transition takes through the later ones.
+#[derive(Debug)]
+pub(crate) struct ShownStep {
+    pub position: HistoryPosition,
+    facts: Arc<Facts>,
+    cache: Cache,
+}
+
+impl ShownStep {
+    pub fn moment(&self) -> MomentId {
+        self.cache.moment
+    }
+}
+
+impl LabRun {
+    /// Whether the session has begun or switched to another run than the one in the cache.
+    pub(crate) fn is_in_other_run(&self) -> bool {
+        self.cache.start != self.session.run_generation()
     }
 
-    pub(super) fn refresh_after(&mut self, arrival: Arrival) {
-        let runs_started_before = self.cache.start;
-        let is_same_run = runs_started_before == self.session.run_generation();
+    /// Brings the facts, the cache and the trail to the session's current step. The node table is scrolled back by
+    /// `table_scroll` entries.
+    pub(crate) fn catch_up(&mut self, arrival: Arrival, table_scroll: usize) -> Progress {
+        let is_same_run = !self.is_in_other_run();
         if !is_same_run {
-            self.reset_for_new_run();
+            self.forget_earlier_run();
         }
-        self.follow_branches();
-        self.check_transition();
+        let left_branch = self.follow_branches();
 
         let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
         let is_comparable = is_same_run && earlier_facts.nodes.len() == self.facts.nodes.len();
         let earlier_facts = is_comparable.then_some(earlier_facts);
         let has_moved = self.cache.moment != self.session.history().cursor();
-        self.follow_history(self.narrate(arrival, earlier_facts.as_deref()), earlier_facts);
-        if has_moved {
-            self.follow_step_in_code();
-        }
-
+        self.follow_history(self.narrate(arrival, earlier_facts.as_deref()), earlier_facts, table_scroll);
         self.update_trail();
-        self.update_compared_run();
-        self.reset_explanation();
-        // Finding the links takes replays, which would slow down playback and long commands.
-        if self.panes.focus() == Pane::Explanation && !self.clock.playing && !self.is_running() {
-            self.explanation.add_links(self.session.history());
-        }
-        self.panes.reset_scroll(Pane::Explanation);
-        self.selection.previews_node = false;
-
-        self.update_selection();
-        self.cache.hint = self.suggestion();
-        self.update_sequence(None);
+        Progress { has_moved, left_branch }
     }
 
-    /// Lets the selected node follow the leader, and drops the selection of an event that can no longer happen.
-    fn update_selection(&mut self) {
-        // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
-        // second `k` drops its messages and does not kill another node.
-        self.selection.is_node_restarted &= self.is_selected_up();
-        let keeps_node = self.selection.is_node_pinned
-            || self.selection.is_node_restarted
-            || !self.left_in_flight(self.selection.node).is_empty();
-        if !keeps_node && let Some(leader) = self.facts.newest_leader() {
-            self.selection.node = leader.id;
-        }
+    fn forget_earlier_run(&mut self) {
+        self.cache.start = self.session.run_generation();
+        self.find_story();
+        self.reset_trail();
+        self.compared_run = None;
+        self.phases = Default::default();
+        self.forget_shown_branches();
+    }
 
-        if let Some(target) = self.selection.event
-            && (self.is_blocked(target) || !self.pending_events().contains(&target))
-        {
-            self.selection.event = None;
+    pub(crate) fn copy_step(&self) -> ShownStep {
+        ShownStep {
+            position: HistoryPosition::of(self.session.history()),
+            facts: self.facts.clone(),
+            cache: self.cache.clone(),
         }
+    }
+
+    /// Exchanges the current step with a copy. A second call takes that back.
+    pub(crate) fn swap_step(&mut self, step: &mut ShownStep) {
+        self.session.swap_position(&mut step.position);
+        std::mem::swap(&mut self.facts, &mut step.facts);
+        std::mem::swap(&mut self.cache, &mut step.cache);
+    }
+
+    /// Brings a copy that is swapped in up to its position, on the way to the step `end` that the narration is about.
+    pub(crate) fn advance_copy(&mut self, narration: Narration, end: MomentId, table_scroll: usize) {
+        self.cache.transition_end = Some(end);
+        if self.cache.moment == self.session.history().cursor() {
+            self.cache.narration = narration;
+        } else {
+            let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
+            self.follow_history(narration, Some(earlier_facts), table_scroll);
+        }
+    }
+
+    /// Keeps the rows of the lanes in that copy.
+    pub(crate) fn hold_lanes(&mut self, lanes: HeldLanes) {
+        self.cache.held_lanes = Some(lanes);
+    }
+
+    /// Lets a test forge a screen, to see that a check rejects it.
+    #[doc(hidden)]
+    pub fn forge_overview(&mut self) -> &mut Overview {
+        Arc::make_mut(&mut self.cache.overview)
     }
 
     /// Updates what is derived from the facts and the past. `earlier_facts` are those that were shown until now. After a
     /// move forward, they save a replay.
-    pub(crate) fn follow_history(&mut self, narration: Narration, earlier_facts: Option<Arc<Facts>>) {
+    pub(super) fn follow_history(
+        &mut self,
+        narration: Narration,
+        earlier_facts: Option<Arc<Facts>>,
+        table_scroll: usize,
+    ) {
         let history = self.session.history();
         let cursor = history.cursor();
         let is_next_step = history.moment(cursor).is_some_and(|moment| moment.parent == self.cache.moment);
@@ -180,7 +216,7 @@ impl Lab {
             if has_advanced { std::mem::take(&mut self.cache.diagram.messages) } else { Vec::new() };
         self.cache.diagram = map_diagram_reusing(&self.facts, known_messages);
         self.cache.overview =
-            self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table));
+            self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table), table_scroll);
         self.update_fates();
     }
 
@@ -203,15 +239,15 @@ impl Lab {
     }
 
     /// Recomputes the tracker and the table, for the position to which the table is scrolled.
-    pub(super) fn update_overview(&mut self) {
-        self.cache.overview = self.current_overview(None);
+    pub(crate) fn update_overview(&mut self, table_scroll: usize) {
+        self.cache.overview = self.current_overview(None, table_scroll);
         self.update_fates();
     }
 
     /// The overview of the current step. `table_before` is the table before the last key, if that is at hand.
-    fn current_overview(&self, table_before: Option<&NodeTable>) -> Arc<Overview> {
+    fn current_overview(&self, table_before: Option<&NodeTable>, table_scroll: usize) -> Arc<Overview> {
         // The table is scrolled back from its newest entry. Without scrolling, the overview chooses which entry to show.
-        let scroll = self.panes.scroll(Pane::Nodes) as u64;
+        let scroll = table_scroll as u64;
         let after_last_entry = self.cache.overview.table.grid.len + 1;
         let focus = if scroll > 0 { Some(after_last_entry.saturating_sub(scroll)) } else { None };
 
@@ -227,32 +263,9 @@ impl Lab {
         );
 
         for phase in overview.rounds.iter_mut().flat_map(|round| &mut round.phases) {
-            self.put_in_known_terms(phase);
+            self.mode.put_in_known_terms(phase);
         }
         Arc::new(overview)
-    }
-
-    /// Resets the selection and the results of the previous run.
-    fn reset_for_new_run(&mut self) {
-        self.cache.start = self.session.run_generation();
-        self.find_story();
-        self.reset_trail();
-        self.searches.condition = None;
-        self.selection.event = None;
-        self.compared_run = None;
-        self.searches.outlook = Default::default();
-        self.phases = Default::default();
-        self.sequence = Default::default();
-        self.algorithm = Default::default();
-
-        self.clock.reset();
-        self.forget_shown_branches();
-        self.panes.select_heading(0);
-        self.panes.reset_scroll(Pane::Nodes);
-        self.selection.is_node_pinned = false;
-        self.selection.is_node_restarted = false;
-        self.selection.node = NodeId::default();
-        self.focus(Pane::InFlight);
     }
 
     /// Updates the list of requests and marks doomed entries and rivals. Call this after recomputing the overview.
@@ -279,7 +292,7 @@ pub(crate) fn map_diagram_reusing(facts: &Facts, earlier_messages: Vec<ShownMess
 }
 
 /// The fields of that diagram. A node has room for only one, such as its term.
-pub(super) fn map_show(facts: &Facts) -> Visibility {
+pub(crate) fn map_show(facts: &Facts) -> Visibility {
     let mut show = Visibility {
         clients: false,
         names: facts.names.clone(),

@@ -1,12 +1,12 @@
 //! What the user's past keys have done, as the hints and the footer need to know. Nothing here changes the run.
 
-use super::Checkpoint;
+use super::LabRun;
+use super::undo::Checkpoint;
 use crate::model::Event;
 use crate::sim::history::MomentId;
-use crate::tui::lab::Lab;
 use std::iter::successors;
 
-impl Lab {
+impl LabRun {
     /// The [intervention](Checkpoint::intervention) of the key that `u` would undo.
     pub(crate) fn last_intervention(&self) -> Option<MomentId> {
         self.undo_stack.checkpoints.last()?.intervention

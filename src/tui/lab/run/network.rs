@@ -1,6 +1,6 @@
 //! What is wrong with the lab's network, and the command that repairs all of it.
 
-use super::Lab;
+use super::LabRun;
 use crate::model::{Activity, Event, NodeFacts, NodeId, TimeRange, UiText};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
@@ -8,7 +8,7 @@ use crate::sim::script::ScriptCommand;
 /// The latency of a link that a key slows down, in virtual milliseconds: longer than most timers.
 pub(crate) const SLOW_LATENCY: TimeRange = TimeRange(400, 400);
 
-impl Lab {
+impl LabRun {
     /// The percentage of messages that the network loses.
     pub fn loss(&self) -> u8 {
         self.session.cluster().loss_percent()
@@ -49,7 +49,7 @@ impl Lab {
     /// Restores cut and slow links and ends the loss, as far as the lesson allows. `heal` alone restores only cut links.
     pub(crate) fn heal_command(&self) -> ScriptCommand {
         let heal = Event::Heal(None);
-        let is_allowed = |event: &Event| self.forbidden(&event.clone().into()).is_none();
+        let is_allowed = |event: &Event| self.mode.forbidden(&event.clone().into()).is_none();
 
         let mut events: Vec<Event> =
             self.facts.slow_link_selections().into_iter().map(|ends| Event::SetLatency(ends, None)).collect();

@@ -2,12 +2,11 @@
 //!
 //! A script that goes back makes several branches. `→` follows them in the order of the script.
 
-use super::Lab;
+use super::LabRun;
 use crate::model::{Diagnostic, UiText};
 use crate::session::{CommandError, Session};
 use crate::sim::history::MomentId;
 use crate::sim::parse;
-use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::from_script;
 use crate::util::text::{escape_controls, join};
 use std::sync::Arc;
@@ -144,7 +143,7 @@ impl Captions {
     }
 
     /// The moments before and after the steps that the script takes after this one, up to its next jump.
-    fn stretch_after(&self, moment: MomentId) -> Option<(MomentId, MomentId)> {
+    pub fn stretch_after(&self, moment: MomentId) -> Option<(MomentId, MomentId)> {
         let mut passages = self.with_steps().skip_while(|passage| passage.first != moment + 1).peekable();
         let from = passages.peek()?.from;
         let mut last = from;
@@ -164,30 +163,29 @@ pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
     paragraphs.map(|paragraph| escape_controls(&paragraph.join(" ")).into_owned()).collect()
 }
 
-impl Lab {
-    /// Shows the captions of the script that has made the run, if it has any. Otherwise the run may be a story.
-    pub(crate) fn show_captions(&mut self, mut captions: Captions) {
+impl LabRun {
+    /// Notes that a script has made the run. Returns whether it has any captions.
+    pub(crate) fn keep_captions(&mut self, mut captions: Captions) -> bool {
         if captions.steps > 0 || self.session.setup().recording.is_some() {
             self.opened_run = Some(self.session.run_name());
         }
 
         captions.conclude(self.cache.moment);
-        if captions.passages.iter().any(|passage| !passage.text.is_empty()) {
+        let has_text = captions.passages.iter().any(|passage| !passage.text.is_empty());
+        if has_text {
             self.phases.captions = Some(Arc::new(captions));
-            self.cache.hint = self.suggestion();
-        } else {
-            self.make_story_of_violation();
         }
+        has_text
     }
 
     /// Whether the current run comes from a script or a trace.
-    pub(super) fn is_opened_run(&self) -> bool {
+    pub(crate) fn is_opened_run(&self) -> bool {
         self.phases.captions.is_some() || self.opened_run == Some(self.session.run_name())
     }
 
     /// The caption of the current step. Steps that the user has added have none.
-    pub(super) fn caption(&self) -> Option<String> {
-        let moment = self.moment_after_transition();
+    pub(crate) fn caption(&self) -> Option<String> {
+        let moment = self.cache.transition_end.unwrap_or(self.cache.moment);
         let passages = self.phases.captions.as_ref()?.passages.iter();
         let captioned = passages.filter(|passage| passage.has(moment) && !passage.text.is_empty());
         let texts: Vec<&str> = captioned.map(|passage| passage.text.as_str()).collect();
@@ -195,14 +193,14 @@ impl Lab {
     }
 
     /// At the end of a script, the way to its start, or back to the fact-check.
-    pub(super) fn script_hint(&self) -> Option<UiText> {
+    pub(crate) fn script_hint(&self) -> Option<UiText> {
         let last = self.phases.captions.as_ref()?.with_steps().next_back()?.last;
-        let key = if self.is_fact_check() { "hint.claim-end" } else { "hint.script-end" };
+        let key = if self.mode.is_fact_check() { "hint.claim-end" } else { "hint.script-end" };
         (self.cache.moment == last).then(|| key.into())
     }
 
     /// The number of recorded steps that one phase may take, so that it passes over no caption.
-    pub(super) fn steps_in_caption(&self) -> u64 {
+    pub(crate) fn steps_in_caption(&self) -> u64 {
         let history = self.session.history();
         let passages = self.phases.captions.iter().flat_map(|captions| captions.with_steps());
         let ends = passages
@@ -210,23 +208,5 @@ impl Lab {
             .filter(|last| history.is_ancestor(*last, history.branch().tip));
         let distances = ends.map(|last| history.depth(last).saturating_sub(self.facts.step));
         distances.filter(|steps| *steps > 0).min().unwrap_or_else(|| self.steps_to_replay())
-    }
-
-    /// Goes to the start of the run, on the branch with which its script begins.
-    pub(super) fn rewind(&mut self) {
-        if !self.follow_script_after(0) {
-            self.run(ScriptCommand::Goto(0));
-        }
-    }
-
-    /// Goes to where the script continues after a step. Returns false if it does not.
-    pub(super) fn follow_script_after(&mut self, moment: MomentId) -> bool {
-        let stretch = self.phases.captions.as_ref().and_then(|captions| captions.stretch_after(moment));
-        let Some((from, last)) = stretch else { return false };
-
-        // Going to the end first selects the branch.
-        self.run(ScriptCommand::Goto(last as u64));
-        self.run(ScriptCommand::Goto(from as u64));
-        true
     }
 }

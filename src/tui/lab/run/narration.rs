@@ -9,12 +9,13 @@
 //! | The algorithm, the tracker, `w` and the causes | The explained step |
 //! | The marks on cards and logs, and the bright rows of the trail | The moment at which the key began |
 
-use super::Lab;
+use super::LabRun;
 use crate::explain::step::{Explanation, StepContext, StepDescription};
-use crate::model::{Event, Facts, UiText};
+use crate::model::{AnyEnvelope, Event, Facts, UiText};
 use crate::sim::Step;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
+use crate::tui::lab::mode::{Mode, Task};
 use std::sync::Arc;
 
 /// What a key did.
@@ -38,7 +39,7 @@ struct Told {
 }
 
 /// How the run has come to its current step.
-pub(super) enum Arrival {
+pub(crate) enum Arrival {
     /// By a command that began at this moment. It may have gone back, or to another branch.
     Command(MomentId),
     /// By a phase of this many steps. Heartbeats may lie between `from` and the phase.
@@ -90,7 +91,7 @@ impl Narration {
     }
 }
 
-impl Lab {
+impl LabRun {
     /// The words about the last key.
     pub(crate) fn shown_explanation(&self) -> Option<&Explanation> {
         self.cache.narration.told.as_ref().map(|told| &told.explanation)
@@ -102,7 +103,7 @@ impl Lab {
         if self.mode.task().is_some() {
             let explanation = &mut Arc::make_mut(&mut told).explanation;
             for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
-                self.put_in_known_terms(&mut sentence.text);
+                self.mode.put_in_known_terms(&mut sentence.text);
             }
         }
         self.cache.narration.told = Some(told);
@@ -122,26 +123,6 @@ impl Lab {
             .description()
             .map(|description| &description.step)
             .filter(|step| step.number <= self.facts.step)
-    }
-
-    /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
-    pub fn explain_last_phase(&mut self) {
-        let history = self.session.history();
-        let steps = self.session.steps_in_phase();
-        let timeline = Timeline::of(history);
-        let before_phase = timeline.current_step_number() - steps;
-
-        let mut phase =
-            (before_phase + 1..=timeline.current_step_number()).filter_map(|number| timeline.moment(number));
-        // On a lossy network, `→` stops even for a lost heartbeat.
-        let has_loss = self.loss() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
-        let has_news = self.explained_step().is_some_and(|news| news.number > before_phase);
-
-        // A trace opens at the one step that its verdict is about.
-        if (has_loss || (has_news && steps > 1)) && self.session.setup().recording.is_none() {
-            let from = timeline.moment_id(before_phase).unwrap_or_default();
-            self.refresh_after(Arrival::Phase { from, steps: steps as usize });
-        }
     }
 
     /// Call this while the cache still has the step that was shown before. `shown` are that step's facts, unless they
@@ -197,10 +178,23 @@ impl Lab {
             Narration::of_latest_news(history, history.depth(cursor).saturating_sub(1))
         }
     }
+
+    /// The message that the words are about: the one that their step has handled, or else the first that it has sent.
+    pub(crate) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
+        let step = &self.cache.narration.description()?.step;
+        step.message.as_deref().or(step.sent.first().map(|message| &**message))
+    }
+
+    /// Opens the run for an exercise, whose page may have introduced only some of the terms.
+    pub(crate) fn begin_exercise(&mut self, task: Task) {
+        self.mode = Mode::Exercise(task);
+        self.reword_for_task();
+        self.update_overview(0);
+    }
 }
 
 /// Whether a step drops a message that could have arrived. Such a step is explained together with the drops just before
 /// it, which needs a replay.
-pub(super) fn is_deliberate_drop(step: &Step) -> bool {
+pub(crate) fn is_deliberate_drop(step: &Step) -> bool {
     matches!(step.event, Event::Drop(_)) && step.drop_cause.is_none()
 }

@@ -1,6 +1,7 @@
 //! Keeps the lab's [trail](crate::diagram::trail) up to date.
 
-use super::map;
+use super::LabRun;
+use super::cache::{ShownTrail, map_show};
 use crate::diagram::trail::shown::Viewpoint;
 use crate::diagram::trail::{Trail, has_foreground};
 use crate::explain::step::{answers_heartbeat, belongs_to_heartbeat};
@@ -8,8 +9,6 @@ use crate::model::{AnyEnvelope, Event, Facts, NodeSet, UiText};
 use crate::protocol::classify;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
-use crate::tui::lab::Lab;
-use crate::tui::lab::cache::{ShownTrail, map_show};
 use std::sync::Arc;
 
 /// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
@@ -47,12 +46,12 @@ fn describe_messages(key: &'static str, steps: &[u64], timeline: &Timeline<'_>) 
     (!steps.is_empty()).then(|| text.with("count", steps.len()))
 }
 
-impl Lab {
+impl LabRun {
     /// Forgets the trail of the previous run.
-    pub(crate) fn reset_trail(&mut self) {
+    pub(super) fn reset_trail(&mut self) {
         let history = self.session.history();
         self.trail = match self.story_of_run() {
-            Some(story) => story_trail(history, story.end(), story.marked_step),
+            Some(story) => story_trail(history, story.end, story.marked_step),
             None => Trail::of_lab(history, 0).watched_after(0),
         };
         self.cache.trail = ShownTrail::default();
@@ -82,7 +81,6 @@ impl Lab {
         self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
         self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
         self.cache.trail.background = background_messages(history, &self.facts);
-        self.cache.trail.least_height = map::least_lane_rows(self);
     }
 
     /// The steps that are drawn until the next key even if they change nothing: the one that the words lead with, and
@@ -118,7 +116,7 @@ impl Lab {
     }
 
     /// Marks rival candidates in an overview that has just been computed.
-    pub(crate) fn mark_rivals(&mut self) {
+    pub(super) fn mark_rivals(&mut self) {
         let history = self.session.history();
         self.trail.follow(history, history.cursor());
         self.trail.elections.mark_overview(Arc::make_mut(&mut self.cache.overview), self.facts.step);

@@ -1,7 +1,7 @@
 //! Where a client's request goes: the one that the user sends, and those that arrive during playback.
 
-use super::Lab;
-use crate::model::{Activity, Event, NodeFacts, NodeId, RequestStatus};
+use super::LabRun;
+use crate::model::{Event, NodeFacts, NodeId, RequestStatus};
 
 /// How long the automatic client waits for a confirmation before it sends its next write, in virtual milliseconds.
 const PATIENCE_MS: u64 = 300;
@@ -17,27 +17,27 @@ pub struct Recipient {
 }
 
 /// Whether a node would take a request now.
-pub(super) fn serves(node: &NodeFacts) -> bool {
+pub(crate) fn serves(node: &NodeFacts) -> bool {
     node.up && !node.paused && !(node.profile.refuses_requests)(node)
 }
 
-impl Lab {
+impl LabRun {
     /// A request with the next unused value.
     pub(crate) fn request_to(&self, node: NodeId) -> Event {
         Event::Request(node, self.next_value().as_str().into())
     }
 
     /// The node that a well-informed client would ask: the leader, or else the first one that serves requests.
-    pub(super) fn server(&self) -> Option<NodeId> {
+    pub(crate) fn server(&self) -> Option<NodeId> {
         let leader = self.facts.newest_leader().into_iter();
         leader.chain(&self.facts.nodes).find(|node| serves(node)).map(|node| node.id)
     }
 
     /// The selected node if it serves requests, and otherwise one that does, if there is any.
-    pub fn recipient(&self) -> Recipient {
+    pub fn recipient(&self, selected: NodeId) -> Recipient {
         // An acceptor cannot be asked at all, so it is not offered as an alternative.
         let proposers = self.facts.config.proposers();
-        if !proposers.contains(self.selection.node)
+        if !proposers.contains(selected)
             && let Some(proposer) =
                 self.server().or(proposers.iter().min_by_key(|node| self.facts.down().contains(*node)))
         {
@@ -45,28 +45,10 @@ impl Lab {
         }
 
         // A lesson's task may be about a request that is rejected.
-        if self.is_exercise() || self.facts.node(self.selection.node).is_some_and(serves) {
-            return Recipient { node: self.selection.node, unable: None };
+        if self.mode.is_exercise() || self.facts.node(selected).is_some_and(serves) {
+            return Recipient { node: selected, unable: None };
         }
-        Recipient { node: self.server().unwrap_or(self.selection.node), unable: Some(self.selection.node) }
-    }
-
-    /// The catalog key of the reason why the selected node would not serve a request.
-    pub(crate) fn rejection_key(&self) -> &'static str {
-        let decides_one_value = self.facts.profile.liveness.is_single_decree;
-        match self
-            .facts
-            .node(self.selection.node)
-            .filter(|node| !node.paused)
-            .map(|node| node.status.activity)
-        {
-            Some(Activity::Decided) if decides_one_value => "prompt.has-decided",
-            Some(Activity::Campaigning | Activity::Leading) if decides_one_value => "prompt.is-proposing",
-            Some(Activity::Following | Activity::Campaigning) if self.facts.holds_elections() => {
-                "prompt.not-leader"
-            }
-            _ => "prompt.will-reject",
-        }
+        Recipient { node: self.server().unwrap_or(selected), unable: Some(selected) }
     }
 
     /// Whether this kind of run can have automatic writes.
@@ -78,7 +60,7 @@ impl Lab {
 
     /// The write that playback sends now, because the node that serves writes has nothing else to do.
     pub(crate) fn automatic_write(&self) -> Option<Event> {
-        if self.clock.is_writing_off || !self.takes_automatic_writes() || self.is_replaying() {
+        if !self.takes_automatic_writes() || self.is_replaying() {
             return None;
         }
 
@@ -105,5 +87,24 @@ impl Lab {
         let is_recent = self.facts.time < last.made_at.time + PATIENCE_MS;
         let can_wait = self.session.cluster().next_event().is_some();
         last.node == server && !is_confirmed && is_recent && can_wait
+    }
+
+    /// The move that a hint has offered in this state.
+    pub(crate) fn offered_move(&self) -> Option<&Event> {
+        let (moment, event) = self.mode.mission()?.offered_move.as_ref()?;
+        (*moment == self.session.history().cursor()).then_some(event)
+    }
+
+    /// In a mission, the value that a hint has offered, or else an unused one that suits the lesson.
+    pub(super) fn unused_story_value(&self) -> Option<String> {
+        match self.offered_move() {
+            Some(Event::Request(_, value)) => Some(value.to_string()),
+            _ => self.unused_lesson_value(),
+        }
+    }
+
+    pub(crate) fn unused_lesson_value(&self) -> Option<String> {
+        let task = self.mode.task().filter(|_| self.mode.mission().is_some())?;
+        task.lesson.unused_value(task.index, &self.facts)
     }
 }

@@ -1,10 +1,11 @@
-//! Where a mission was rewound from. Rewinding replaces the lab, so no [`Checkpoint`](super::Checkpoint) leads back.
+//! Where a mission was rewound from. Rewinding replaces the lab, so no [`Checkpoint`](super::undo::Checkpoint)
+//! leads back.
 
+use super::LabRun;
 use crate::teaching::lesson::Runner;
 use crate::teaching::lesson::runner::Bookmark;
-use crate::tui::lab::Lab;
 
-impl Lab {
+impl LabRun {
     fn is_at_start_of_mission(&self) -> bool {
         self.mode.mission().is_some_and(|mission| mission.is_at_start)
     }

@@ -1,0 +1,115 @@
+//! Brings the lab up to date after its session has changed: first the run, and then what is selected and open.
+
+use super::Lab;
+use super::panes::Pane;
+use super::picture::map;
+use super::run::narration::Arrival;
+use crate::model::{Event, NodeId};
+use crate::sim::history::timeline::Timeline;
+
+impl Lab {
+    /// Updates everything that depends on the current step. The selection stays if possible.
+    pub fn refresh(&mut self) {
+        self.refresh_after(Arrival::Command(self.run.cache().moment));
+    }
+
+    pub(super) fn refresh_after(&mut self, arrival: Arrival) {
+        if self.run.is_in_other_run() {
+            self.reset_for_new_run();
+        }
+        self.check_transition();
+
+        let progress = self.run.catch_up(arrival, self.panes.scroll(Pane::Nodes));
+        if let Some(branch) = progress.left_branch.filter(|_| self.notice.is_none()) {
+            self.notice = Some(self.future_kept_notice(branch));
+        }
+        if progress.has_moved {
+            self.follow_step_in_code();
+        }
+
+        self.follow_trails();
+        self.reset_explanation();
+        // Finding the links takes replays, which would slow down playback and long commands.
+        if self.panes.focus() == Pane::Explanation && !self.clock.playing && !self.is_running() {
+            self.explanation.add_links(self.run.session().history());
+        }
+        self.panes.reset_scroll(Pane::Explanation);
+        self.selection.previews_node = false;
+
+        self.update_selection();
+        self.update_hint();
+        self.update_sequence(None);
+    }
+
+    /// Lets the selected node follow the leader, and drops the selection of an event that can no longer happen.
+    fn update_selection(&mut self) {
+        // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
+        // second `k` drops its messages and does not kill another node.
+        self.selection.is_node_restarted &= self.is_selected_up();
+        let keeps_node = self.selection.is_node_pinned
+            || self.selection.is_node_restarted
+            || !self.run.left_in_flight(self.selection.node).is_empty();
+        if !keeps_node && let Some(leader) = self.run.facts().newest_leader() {
+            self.selection.node = leader.id;
+        }
+
+        if let Some(target) = self.selection.event
+            && (self.run.is_blocked(target) || !self.run.pending_events().contains(&target))
+        {
+            self.selection.event = None;
+        }
+    }
+
+    /// Resets the selection and the results of the previous run.
+    fn reset_for_new_run(&mut self) {
+        self.searches.condition = None;
+        self.selection.event = None;
+        self.searches.outlook = Default::default();
+        self.sequence = Default::default();
+        self.algorithm = Default::default();
+
+        self.clock.reset();
+        self.panes.select_heading(0);
+        self.panes.reset_scroll(Pane::Nodes);
+        self.selection.is_node_pinned = false;
+        self.selection.is_node_restarted = false;
+        self.selection.node = NodeId::default();
+        self.focus(Pane::InFlight);
+    }
+
+    /// Updates the compared run, and measures the lanes. Call this after the run has updated its trail.
+    pub(super) fn follow_trails(&mut self) {
+        if let Err(stop) = self.run.update_compared_run() {
+            self.refuse(stop);
+        }
+        self.measure_lanes();
+    }
+
+    pub(super) fn measure_lanes(&mut self) {
+        self.least_lane_rows = map::least_lane_rows(self);
+    }
+
+    pub(super) fn update_hint(&mut self) {
+        self.hint = self.suggestion();
+    }
+
+    /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
+    pub fn explain_last_phase(&mut self) {
+        let history = self.run.session().history();
+        let steps = self.run.session().steps_in_phase();
+        let timeline = Timeline::of(history);
+        let before_phase = timeline.current_step_number() - steps;
+
+        let mut phase =
+            (before_phase + 1..=timeline.current_step_number()).filter_map(|number| timeline.moment(number));
+        // On a lossy network, `→` stops even for a lost heartbeat.
+        let has_loss = self.run.loss() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
+        let has_news = self.run.explained_step().is_some_and(|news| news.number > before_phase);
+
+        // A trace opens at the one step that its verdict is about.
+        if (has_loss || (has_news && steps > 1)) && self.run.session().setup().recording.is_none() {
+            let from = timeline.moment_id(before_phase).unwrap_or_default();
+            self.refresh_after(Arrival::Phase { from, steps: steps as usize });
+        }
+    }
+}

@@ -1,0 +1,177 @@
+//! The run that the lab shows, without anything that is selected, open or playing.
+//!
+//! The run's history is a tree, because the user can go back and try something else, and a *moment* is a node of that
+//! tree. [`Facts`] are the state of the cluster at one moment, in a form that is the same for every protocol.
+
+use super::mode::Mode;
+use super::phases::Phases;
+use super::story::Stories;
+use crate::diagram::trail::Trail;
+use crate::experiments::tradeoffs::seconds;
+use crate::explain::why::question::Question;
+use crate::model::{Event, Facts, UiText};
+use crate::session::Session;
+use crate::sim::history::MomentId;
+use crate::sim::{Simulation, Step};
+use crate::storage::journal::Journal;
+use cache::Cache;
+use compared::ComparedRun;
+use narration::Narration;
+use std::sync::Arc;
+use undo::UndoStack;
+
+pub mod cache;
+pub(crate) mod captions;
+pub(super) mod compared;
+pub mod editor;
+mod idle;
+pub(crate) mod narration;
+pub(crate) mod network;
+mod past_keys;
+pub(crate) mod pending;
+pub mod requests;
+mod rewind;
+mod stories;
+pub(super) mod trail;
+pub(super) mod undo;
+
+/// A session with everything that is derived from its current step, so that drawing a frame needs no replay.
+///
+/// The session changes only through [`LabRun::edit`], and the rest follows it in [`LabRun::catch_up`]. The public fields
+/// are the journal and the lab's notes about the run, which are not derived from the session.
+#[derive(Debug)]
+pub struct LabRun {
+    session: Session,
+    /// The state of the cluster at the current step.
+    facts: Arc<Facts>,
+    cache: Cache,
+    /// The trail of the whole run.
+    trail: Trail,
+    compared_run: Option<ComparedRun>,
+    undo_stack: UndoStack,
+    /// Records the commands, so that the run can be resumed.
+    pub journal: Journal,
+    pub mode: Mode,
+    pub phases: Phases,
+    pub(super) stories: Stories,
+    /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
+    pub(crate) opening_question: Option<(Question, usize)>,
+    /// Whether it was opened without a run that the user has brought, such as a file.
+    pub(crate) is_stock: bool,
+    /// The name of the last run that was opened from a script or a trace.
+    pub(super) opened_run: Option<String>,
+    /// Whether another screen has opened it without a journal, so that the user's last run can still be resumed.
+    pub(super) is_unrecorded: bool,
+}
+
+impl LabRun {
+    pub(super) fn new(session: Session, journal: Journal) -> LabRun {
+        let facts = Arc::new(session.facts());
+        let mut run = LabRun {
+            cache: Cache::new(&session, &facts),
+            trail: Trail::of_lab(session.history(), 0).watched_after(0),
+            compared_run: None,
+            undo_stack: UndoStack::new(session.history()),
+            mode: Mode::Free { title: Vec::new() },
+            phases: Phases::default(),
+            stories: Stories::default(),
+            opening_question: None,
+            is_stock: false,
+            opened_run: None,
+            is_unrecorded: false,
+            journal,
+            session,
+            facts,
+        };
+
+        run.follow_history(Narration::of_latest_news(run.session.history(), 0), None, 0);
+        run.update_trail();
+        run
+    }
+
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    pub(crate) fn into_session(self) -> Session {
+        self.session
+    }
+
+    /// The state of the cluster at the current step.
+    pub fn facts(&self) -> &Arc<Facts> {
+        &self.facts
+    }
+
+    pub fn cache(&self) -> &Cache {
+        &self.cache
+    }
+
+    /// Identifies the current step across runs: its moment, and the number of runs that the session has started.
+    pub fn origin(&self) -> (MomentId, usize) {
+        (self.session.history().cursor(), self.session.run_generation())
+    }
+
+    /// The name of the current branch.
+    pub fn branch(&self) -> String {
+        self.session.history().branch().name.clone()
+    }
+
+    /// The effect that an event would have; `None` if it is impossible.
+    pub fn preview(&self, event: &Event) -> Option<(Step, Box<dyn Simulation>)> {
+        let mut sim = self.session.cluster().fork();
+        let step = sim.apply(event, sim.time()).ok()?;
+        Some((step, sim))
+    }
+
+    /// Whether the protocol has bugs to inject.
+    pub(crate) fn has_bugs(&self) -> bool {
+        self.facts.profile.bugs().next().is_some()
+    }
+
+    /// A value for a client's request: the first one that was not used before on this path.
+    pub fn next_value(&self) -> String {
+        self.unused_story_value().unwrap_or_else(|| self.cache.unused_value.clone())
+    }
+
+    /// The simulated time, if it is shown.
+    pub(super) fn shown_time(&self) -> Option<String> {
+        matches!(self.mode, Mode::Timed).then(|| format!("{} s", seconds(self.session.now())))
+    }
+
+    /// Whether it has any steps, a given initial state, or other runs.
+    pub(crate) fn has_run(&self) -> bool {
+        let session = &self.session;
+        !session.history().is_empty()
+            || !session.setup().given_state.is_empty()
+            || session.other_runs().count() > 0
+    }
+
+    /// Whether it takes the place of the last lab when it is left.
+    pub(crate) fn is_worth_resuming(&self) -> bool {
+        self.has_run() && (!self.is_stock || self.journal.has_changes())
+    }
+
+    /// Whether the user has taken steps that end with this lab, unless they are saved. A task keeps its own progress.
+    pub(super) fn has_unrecorded_steps(&self) -> bool {
+        self.is_unrecorded && self.journal.has_changes() && self.mode.task().is_none()
+    }
+
+    /// Whether the run is a trace of a real system, which the lab only shows.
+    pub(super) fn shows_trace(&self) -> bool {
+        self.session.setup().recording.is_some()
+    }
+
+    /// The introduction to a prepared situation, at its start.
+    pub fn introduction(&self) -> Option<UiText> {
+        let situation =
+            self.phases.situation.as_ref().filter(|situation| situation.start == self.cache.moment)?;
+        Some(UiText::plain(format!("situation.{}-start", situation.name)))
+    }
+
+    /// The conclusion of a prepared situation, at its end.
+    pub(crate) fn conclusion(&self) -> Option<UiText> {
+        let situation =
+            self.phases.situation.as_ref().filter(|situation| situation.end == self.cache.moment)?;
+        Some(UiText::plain(format!("situation.{}-end", situation.name)))
+    }
+}

@@ -1,0 +1,95 @@
+//! The run that is shown beside the user's in a [comparison](crate::tui::lab::picture::comparison).
+
+use super::LabRun;
+use super::cache::{map_diagram, map_show};
+use crate::diagram::trail::Trail;
+use crate::diagram::trail::shown::{TrailRow, Viewpoint};
+use crate::diagram::trail::unfolding::FoldedAttempt;
+use crate::diagram::{Diagram, overview};
+use crate::model::overview::NodeTable;
+use crate::model::{Diagnostic, Facts, InjectedBug, UiText};
+use crate::search::exact::fate::Fates;
+use crate::session::clients::attempts::{self, AttemptRow};
+use crate::session::{CommandError, OtherRun};
+use crate::sim::history::MomentId;
+use std::sync::Arc;
+
+/// The most requests that are listed below a picture.
+pub(crate) const MAX_REQUESTS: usize = 8;
+
+/// The other run at the current step.
+#[derive(Debug)]
+pub(crate) struct ComparedRun {
+    pub kind: OtherRun,
+    /// Its own moment.
+    moment: MomentId,
+    trail: Trail,
+    pub rows: Vec<Arc<TrailRow>>,
+    pub folded: Vec<FoldedAttempt>,
+    pub background: Vec<u64>,
+    pub facts: Facts,
+    pub diagram: Diagram,
+    pub table: NodeTable,
+    pub requests: Vec<AttemptRow>,
+}
+
+impl LabRun {
+    pub(crate) fn compared_run(&self) -> Option<&ComparedRun> {
+        self.compared_run.as_ref()
+    }
+
+    /// Begins or ends a comparison. [`LabRun::update_compared_run`] then makes its picture.
+    pub(crate) fn compare_with(&mut self, other: Option<OtherRun>) -> Result<(), Diagnostic> {
+        self.edit().compare_with(other)?;
+        self.compared_run = None;
+        self.update_trail();
+        Ok(())
+    }
+
+    /// The bug that only the other run has.
+    pub(crate) fn compared_bug(&self) -> Option<&'static InjectedBug> {
+        let other = self.compared_run.as_ref().filter(|other| matches!(other.kind, OtherRun::Bugs(_)))?;
+        other.facts.injected_bugs.iter().copied().find(|bug| !self.facts.injected_bugs.contains(bug))
+    }
+
+    /// Brings the picture of the other run to the current step. If that is too much work, the comparison ends.
+    pub(crate) fn update_compared_run(&mut self) -> Result<(), CommandError> {
+        let earlier = self.compared_run.take();
+        let Some(twin) = self.session.twin() else { return Ok(()) };
+        if twin.has_excessive_workload() {
+            self.compare_with(None)?;
+            return Err(UiText::plain("versus.too-much-work").into());
+        }
+
+        let history = twin.history();
+        let moment = history.cursor();
+        let (mut trail, known_rows, known_attempts) =
+            match earlier.filter(|earlier| earlier.kind == *twin.other()) {
+                Some(unchanged) if unchanged.moment == moment => {
+                    self.compared_run = Some(unchanged);
+                    return Ok(());
+                }
+                Some(earlier) => (earlier.trail, earlier.rows, earlier.folded),
+                None => (Trail::after(history, 0).watched_after(0), Vec::new(), Vec::new()),
+            };
+
+        let facts = twin.facts();
+        let fates = Fates::new(history.cluster(), &facts, self.session.setup().given_state.is_empty());
+        let requests = attempts::latest_attempts(&facts, &fates, MAX_REQUESTS);
+        trail.find_results(history, None);
+        let view = Viewpoint { history, moment, facts: &facts, show: &map_show(&facts) };
+        self.compared_run = Some(ComparedRun {
+            kind: twin.other().clone(),
+            moment,
+            rows: trail.last_rows(view, &known_rows),
+            folded: trail.folded_attempts(view, &known_attempts),
+            trail,
+            background: super::trail::background_messages(history, &facts),
+            diagram: map_diagram(&facts),
+            table: overview::of(&facts).table,
+            requests,
+            facts,
+        });
+        Ok(())
+    }
+}

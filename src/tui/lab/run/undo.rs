@@ -1,0 +1,297 @@
+//! What `u` returns to, and what becomes of the steps that it takes back.
+//!
+//! Each key that changes the run leaves a [`Checkpoint`]. Undoing erases nothing: like `←`, it only moves through the
+//! history. But an intervention that was undone, such as a kill, is *withdrawn*. The run continues without it, in a new
+//! branch, where after `←` it would be replayed. Every move is a journaled script command, so a resumed run is where
+//! the undone one was.
+
+use super::LabRun;
+use super::captions::Captions;
+use super::narration::Narration;
+use crate::catalog::Setup;
+use crate::model::{Event, NodeId, UiText};
+use crate::session::{CommandError, Session};
+use crate::sim::history::timeline::Timeline;
+use crate::sim::history::{History, MomentId};
+use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::runner::Bookmark;
+use crate::tui::lab::phases::OpenSituation;
+use std::sync::Arc;
+
+/// A point in one of the session's runs.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Position {
+    pub(super) moment: MomentId,
+    branch: String,
+    /// The virtual time, which can pass without a step.
+    time: u64,
+    run: String,
+    /// Tells the run from one that has replaced it under the same name.
+    setup: Setup,
+}
+
+impl Position {
+    pub(super) fn is_in_run_of(&self, session: &Session) -> bool {
+        self.run == session.run_name() && self.setup == *session.setup()
+    }
+}
+
+/// The lab before a key changed the run.
+#[derive(Debug)]
+pub(crate) struct Checkpoint {
+    pub position: Position,
+    /// The id of the key's first new step, unless the key only let the cluster run.
+    pub intervention: Option<MomentId>,
+    /// The commands that rebuild the run, if the key has replaced one that had steps.
+    pub replaced_run: Vec<ScriptCommand>,
+    pub narration: Narration,
+    pub situation: Option<OpenSituation>,
+    pub captions: Option<Arc<Captions>>,
+    pub selected_node: NodeId,
+    pub is_in_story: bool,
+    /// Whether the user had taken a step on the way to that position.
+    pub has_users_step: bool,
+}
+
+/// The ways back from the current step.
+#[derive(Debug)]
+pub(crate) struct UndoStack {
+    /// The oldest first.
+    pub(super) checkpoints: Vec<Checkpoint>,
+    /// Becomes [`Checkpoint::replaced_run`] when the current key has been handled.
+    replaced_run: Option<Vec<ScriptCommand>>,
+    branches: ShownBranches,
+    /// Whether the user has gone to another branch, other than by undoing.
+    has_switched_branch: bool,
+    /// Where the mission was before each [rewind](super::rewind), the oldest first.
+    pub(super) rewinds: Vec<Bookmark>,
+}
+
+impl UndoStack {
+    pub(super) fn new(history: &History) -> UndoStack {
+        let branches = ShownBranches::of(history);
+        UndoStack {
+            checkpoints: Vec::new(),
+            replaced_run: None,
+            branches,
+            has_switched_branch: false,
+            rewinds: Vec::new(),
+        }
+    }
+}
+
+/// The branches of this run that the lab has shown, by their indexes.
+#[derive(Debug)]
+pub(crate) struct ShownBranches {
+    current: usize,
+    previous: Option<usize>,
+    /// The number of branches at the last refresh.
+    count: usize,
+}
+
+impl ShownBranches {
+    pub fn of(history: &History) -> ShownBranches {
+        ShownBranches { current: history.branch_index(), previous: None, count: history.branches().len() }
+    }
+}
+
+impl LabRun {
+    pub(crate) fn has_key_to_undo(&self) -> bool {
+        !self.undo_stack.checkpoints.is_empty()
+    }
+
+    /// Keeps the commands of a run that the current key is about to replace.
+    pub(crate) fn keep_run_for_undo(&mut self) {
+        self.undo_stack.replaced_run.get_or_insert_with(|| self.session.commands());
+    }
+
+    pub(super) fn forget_shown_branches(&mut self) {
+        self.undo_stack.branches = ShownBranches::of(self.session.history());
+    }
+
+    pub(crate) fn can_undo(&self) -> bool {
+        self.has_key_to_undo() || self.has_rewind_to_undo() || self.session.history().cursor() > 0
+    }
+
+    /// Whether the user has switched to a branch or named one. Until then, branches are only a side effect.
+    pub(crate) fn uses_branches(&self) -> bool {
+        let mut later_branches = self.session.history().branches().iter().skip(1);
+        self.undo_stack.has_switched_branch || later_branches.any(|branch| !branch.has_default_name())
+    }
+
+    /// The index of the branch that was shown before this one. In a run that was just opened, it is the one that this
+    /// branch split off from, or else the newest.
+    pub(crate) fn earlier_branch(&self) -> Option<usize> {
+        if self.undo_stack.branches.previous.is_some() {
+            return self.undo_stack.branches.previous;
+        }
+
+        let history = self.session.history();
+        if history.branch_index() > 0 {
+            return Some(history.branch_of(history.branch().fork_point));
+        }
+        let newest = history.branches().len() - 1;
+        if newest > 0 { Some(newest) } else { None }
+    }
+
+    pub(crate) fn position(&self) -> Position {
+        Position {
+            moment: self.session.history().cursor(),
+            branch: self.branch(),
+            time: self.session.now(),
+            run: self.session.run_name(),
+            setup: self.session.setup().clone(),
+        }
+    }
+
+    /// The lab as it is before a key.
+    pub(crate) fn checkpoint(&self, selected_node: NodeId) -> Checkpoint {
+        Checkpoint {
+            position: self.position(),
+            intervention: Some(self.session.history().len() + 1),
+            replaced_run: Vec::new(),
+            narration: self.cache.narration.clone(),
+            situation: self.phases.situation,
+            captions: self.phases.captions.clone(),
+            selected_node,
+            is_in_story: self.is_watching(),
+            has_users_step: self.has_users_step(),
+        }
+    }
+
+    /// Keeps the checkpoint from before a key, if the key has changed the run or has started something that will.
+    /// Returns whether it has.
+    pub(crate) fn keep_checkpoint(&mut self, mut checkpoint: Checkpoint, will_change: bool) -> bool {
+        checkpoint.replaced_run = self.undo_stack.replaced_run.take().unwrap_or_default();
+        let moments = self.session.history().len();
+        checkpoint.intervention.take_if(|first_new| *first_new > moments);
+
+        let is_kept = will_change || checkpoint.position != self.position();
+        if is_kept {
+            self.undo_stack.checkpoints.push(checkpoint);
+        }
+        is_kept
+    }
+
+    /// Removes and returns the checkpoint from before the last key that changed the run. All keys within stories count as
+    /// one.
+    pub(crate) fn take_checkpoint(&mut self) -> Option<Checkpoint> {
+        let here = self.position();
+        let leaves_story = self.can_leave_story();
+        let is_target = |checkpoint: &Checkpoint| {
+            checkpoint.position != here && !(leaves_story && checkpoint.is_in_story)
+        };
+        let mut latest_first = std::iter::from_fn(|| self.undo_stack.checkpoints.pop());
+        latest_first.find(is_target)
+    }
+
+    /// Says what lay between the position that an undo has left and the one that it has reached.
+    pub(crate) fn describe_undone(&self, left: &Position, reached: &Position) -> UiText {
+        if left.run != reached.run || left.setup != reached.setup {
+            return "notice.undone-run".into();
+        }
+
+        let history = self.session.history();
+        let (shared, undone) = history.path_between(reached.moment, left.moment);
+        let events: Vec<&Event> = undone.iter().filter_map(|id| Some(&history.moment(*id)?.event)).collect();
+        if shared != reached.moment || events.is_empty() {
+            return "notice.undone".into();
+        }
+
+        match events[..] {
+            [Event::Crash(node)] => UiText::plain("notice.undone-crash").with("node", *node),
+            [Event::Restart(node)] => UiText::plain("notice.undone-restart").with("node", *node),
+            [Event::Request(node, _)] => UiText::plain("notice.undone-request").with("node", *node),
+            _ if events.iter().copied().all(changes_network) => "notice.undone-network".into(),
+            _ => UiText::plain("notice.undone-steps").with("count", events.len()),
+        }
+    }
+
+    /// Takes the session back to a checkpoint.
+    pub(crate) fn return_to(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
+        let target = &checkpoint.position;
+        if target.run != self.session.run_name() {
+            self.edit().run(ScriptCommand::SwitchBranch(target.run.clone()))?;
+        }
+        if target.setup != *self.session.setup() {
+            self.rebuild_run(checkpoint)?;
+        }
+        if target.branch != self.branch() {
+            self.edit().run(ScriptCommand::SwitchBranch(target.branch.clone()))?;
+        }
+
+        self.edit().run(ScriptCommand::Goto(target.moment as u64))?;
+        self.withdraw_intervention(checkpoint)?;
+        if target.time > self.session.now() {
+            self.edit().run(ScriptCommand::SetClock(target.time))?;
+        }
+        Ok(())
+    }
+
+    /// Brings back a run that the session has not kept, because it had no steps or was replayed with another node.
+    fn rebuild_run(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
+        self.edit().begin_run(checkpoint.position.setup.clone())?;
+        for command in &checkpoint.replaced_run {
+            self.edit().run(command.clone())?;
+        }
+
+        // The rebuilt run may have a new name.
+        let names = self.undo_stack.checkpoints.iter_mut().map(|earlier| &mut earlier.position.run);
+        for name in names.filter(|name| **name == checkpoint.position.run) {
+            *name = self.session.run_name();
+        }
+        Ok(())
+    }
+
+    /// Starts a branch if the next recorded step is the undone intervention. Earlier keys are then undone within it.
+    fn withdraw_intervention(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
+        let history = self.session.history();
+        let timeline = Timeline::of(history);
+        if !history.has_future()
+            || timeline.moment_id(timeline.current_step_number() + 1) != checkpoint.intervention
+        {
+            return Ok(());
+        }
+
+        let (run, left) = (self.session.run_name(), self.branch());
+        let name = history.default_branch_name();
+        for Checkpoint { position, .. } in &mut self.undo_stack.checkpoints {
+            if position.run == run && position.branch == left && position.setup == *self.session.setup() {
+                position.branch = name.clone();
+            }
+        }
+        self.edit().run(ScriptCommand::Branch(name)).map(drop)
+    }
+
+    /// Notes a change of branch. If a new one has left recorded steps behind, returns the index of their branch.
+    pub(super) fn follow_branches(&mut self) -> Option<usize> {
+        let history = self.session.history();
+        let left = self.undo_stack.branches.current;
+        if left == history.branch_index() {
+            return None;
+        }
+
+        let is_new = history.branch_index() >= self.undo_stack.branches.count;
+        self.undo_stack.has_switched_branch |= !is_new;
+        self.undo_stack.branches = ShownBranches { previous: Some(left), ..ShownBranches::of(history) };
+
+        let had_future = history.branches()[left].tip != history.branch().fork_point;
+        (is_new && had_future).then_some(left)
+    }
+
+    /// Whether the user has gone to another branch, other than by undoing.
+    pub(crate) fn has_switched_branch(&self) -> bool {
+        self.undo_stack.has_switched_branch
+    }
+
+    pub(crate) fn set_switched_branch(&mut self, has_switched: bool) {
+        self.undo_stack.has_switched_branch = has_switched;
+    }
+}
+
+fn changes_network(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::Cut(_) | Event::Partition(_) | Event::Heal(_) | Event::SetLatency(..) | Event::SetLoss(_)
+    )
+}
