@@ -28,8 +28,8 @@ use synod::model::Datum;
 use synod::session::compare::Variation;
 use synod::session::{OtherRun, Session};
 use synod::storage::settings::Settings;
+use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const SCREEN: Rect = Rect::new(0, 0, 120, 30);
@@ -258,7 +258,7 @@ fn open(script: &str) -> State {
     // A comparison has no animations, so the lab alone is measured without them too.
     let theme = Theme::new(ThemeName::Dark, Depth::True, false);
     let mut state = State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) };
-    lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
+    lab_host::open_session(&mut state, Session::from_script(script).unwrap().0, None);
     state
 }
 

@@ -21,9 +21,10 @@ use synod::catalog;
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::teaching::lesson::library;
+use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
 use synod::tui::home::navigation;
-use synod::tui::lab::{self, keys};
+use synod::tui::lab::keys;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const QUERIES: [(&str, &str); 2] = [
@@ -90,7 +91,7 @@ fn type_query(is_at_home: bool, language: Language, query: &str) -> Vec<f64> {
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), language, Settings::default());
     navigation::show_home(&mut state);
     if !is_at_home {
-        lab::update::open(&mut state, catalog::protocol("raft").unwrap());
+        lab_host::open(&mut state, catalog::protocol("raft").unwrap());
     }
     draw(&mut state);
 

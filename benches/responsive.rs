@@ -29,6 +29,7 @@ use synod::session::Session;
 use synod::session::show::VIEW_NAMES;
 use synod::storage::settings::Settings;
 use synod::teaching::lesson::{Page, library};
+use synod::tui::app::lab_host;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address, bindings, update, view};
 use synod::tui::home::navigation;
@@ -106,7 +107,7 @@ fn first_election(number: usize) -> String {
 
 fn long_run(player: &mut Player) {
     player.restart("long run");
-    lab::update::open_session(&mut player.state, after_writes("raft", 200, 200, first_election), None);
+    lab_host::open_session(&mut player.state, after_writes("raft", 200, 200, first_election), None);
     use_lab(player);
 }
 
@@ -240,13 +241,13 @@ impl Player {
 
     fn open_lab(&mut self, setup: Setup) {
         self.restart(setup.profile().name);
-        self.time("open", |state| lab::update::open_session(state, Session::new(setup).unwrap(), None));
+        self.time("open", |state| lab_host::open_session(state, Session::new(setup).unwrap(), None));
     }
 
     /// Opens a lab with a copy of a run, without timing that.
     fn open_copy(&mut self, place: &str, run: &Session) {
         self.restart(place);
-        lab::update::open_session(&mut self.state, run.copy_until(run.history().cursor()), None);
+        lab_host::open_session(&mut self.state, run.copy_until(run.history().cursor()), None);
         view::render(&mut self.state, &mut Buffer::empty(SCREEN));
     }
 

@@ -27,9 +27,9 @@ use synod::catalog::{self, Setup};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
+use synod::tui::app::lab_host;
 use synod::tui::app::update;
 use synod::tui::app::{State, view};
-use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 /// Text in the footer of every screen of both programs, which appears when the first frame is complete.
@@ -224,7 +224,7 @@ fn busy_lab(steps: u64) -> State {
     }
     let mut state =
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
-    lab::update::open_session(&mut state, session, None);
+    lab_host::open_session(&mut state, session, None);
     state
 }
 
@@ -282,7 +282,7 @@ fn trail() {
 
         let mut state =
             State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
-        lab::update::open_session(&mut state, session, None);
+        lab_host::open_session(&mut state, session, None);
         let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));
         let mut time = |key: KeyCode| {
             let start = Instant::now();
@@ -340,7 +340,7 @@ fn unanswered_writes() {
 fn selection_key(script: &str) -> Duration {
     let mut state =
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
-    lab::update::open_session(&mut state, Session::from_script(script).unwrap().0, None);
+    lab_host::open_session(&mut state, Session::from_script(script).unwrap().0, None);
 
     let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));
     let times = (0..51).map(|_| {

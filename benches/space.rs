@@ -20,8 +20,8 @@ use synod::model::Event;
 use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::action::{LabCommand, UiCommand};
+use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::lab;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const FRAMES: usize = 300;
@@ -65,7 +65,7 @@ fn lab(events: usize, sequence: bool) -> State {
     }
     let mut state =
         State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
-    lab::update::open_session(&mut state, session, None);
+    lab_host::open_session(&mut state, session, None);
     if sequence {
         update::perform(&mut state, UiCommand::LabCommand(LabCommand::ToggleSequence));
     }

@@ -9,6 +9,7 @@ use crate::checkers::grader::levels;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
 use crate::storage::settings::Settings;
+use crate::tui::app::lab_host;
 use crate::tui::lab::Notice;
 use cluster_runs::Demonstration;
 use grading::{Grader, TestFailure};
@@ -155,7 +156,7 @@ impl Grader<'_> {
 
         let settings = Settings::read(settings.folder().map(Into::into));
         let mut state = lab::initial_state(global, settings, self.catalog)?;
-        crate::tui::lab::update::open_session(&mut state, session, Some(Notice::Text(caption)));
+        lab_host::open_session(&mut state, session, Some(Notice::Text(caption)));
 
         IN_LAB.store(true, Ordering::Relaxed);
         let status = lab::run_until(state, global, &|| files.have_changed());

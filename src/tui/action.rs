@@ -97,6 +97,8 @@ pub enum UiCommand {
     PressInLab(KeyCode),
     /// Continue to the next lesson, or to the next question of a test.
     NextLesson,
+    /// Close everything, and open the lesson with this id.
+    OpenLesson(&'static str),
     /// Watch what goes wrong without the lesson's rule.
     BreakRule,
     /// Go from a lesson to Raft beside Multi-Paxos.
@@ -142,8 +144,6 @@ pub enum LabCommand {
     Rewind,
     /// Begin a run with a prepared situation.
     Situation(&'static Situation),
-    /// Leave the lab for the lesson with this id.
-    Lesson(&'static str),
     /// Ask what a client should send.
     Request,
     /// Inject a bug or undo it, and show its line in the pseudocode.
@@ -209,6 +209,12 @@ pub enum LabCommand {
     Compare(Option<OtherRun>),
     /// Begin a run of Raft, with Multi-Paxos beside it.
     CompareProtocols,
+}
+
+impl From<LabCommand> for UiCommand {
+    fn from(command: LabCommand) -> UiCommand {
+        UiCommand::LabCommand(command)
+    }
 }
 
 /// The menus of the lab.

@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
+use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::lab;
 use synod::tui::svg::{self, CELL, Rows, SIZE};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
@@ -58,7 +58,7 @@ fn finish_searches(state: &mut State) {
 fn open(scene: &Scene) -> State {
     let theme = Theme::new(ThemeName::Dark, Depth::True, false);
     let mut state = State::new(theme, Language::En, Settings::default());
-    lab::update::open_session(&mut state, Session::from_script(scene.start).unwrap().0, None);
+    lab_host::open_session(&mut state, Session::from_script(scene.start).unwrap().0, None);
     update::skip_animations(&mut state);
     state.notice = None;
     state

@@ -3,7 +3,7 @@
 //! Only the home screen has the empty address, so the browser's Back button can return to it from every other screen.
 
 use super::screens::Screen;
-use super::{State, notify, own_lesson, store};
+use super::{State, lab_host, notify, own_lesson, store};
 use crate::experiments::tradeoffs::question;
 use crate::model::{Diagnostic, UiText};
 use crate::session::CommandError;
@@ -15,7 +15,7 @@ use crate::tui::action::UiCommand;
 use crate::tui::home::navigation::{go_home, leave_lab, leave_practice, leave_tradeoffs};
 use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW, STATEMENTS};
 use crate::tui::lab::run::captions::Captions;
-use crate::tui::lab::{self, Lab, Notice};
+use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::{self as lesson_screen, LessonScreen};
 use crate::tui::practice::{self, Practice};
 use crate::tui::tradeoffs;
@@ -204,7 +204,7 @@ fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
 /// Unless this tab has just left that run, it may be another one than the address stood for.
 fn open_last_run(state: &mut State) {
     let is_own = state.previous_lab.is_some();
-    lab::update::resume(state);
+    lab_host::resume(state);
     if let Some(lab) = state.screens.lab_mut().filter(|_| !is_own) {
         lab.notice.get_or_insert_with(|| Notice::Info("browser.last-run".into()));
     }
@@ -226,7 +226,7 @@ pub(crate) fn close(state: &mut State) {
     state.paused_lesson = None;
     let lab = state.screens.close_lab();
     if state.screens.lesson().is_some() {
-        lab::update::hand_back_run(state, lab);
+        lab_host::hand_back_run(state, lab);
         go_home(state);
     } else if state.screens.practice().is_some() {
         leave_practice(state);
@@ -294,7 +294,7 @@ fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(),
     }
 
     if is_mission && suffix == IN_LAB {
-        lab::update::open_from_lesson(state);
+        lab_host::open_from_lesson(state);
     }
     if is_mission && suffix != ALONE && starts_won_mission_again(state, &task_id) {
         notify(state, "browser.mission-won".into());
@@ -323,7 +323,7 @@ pub(super) fn open_script(state: &mut State, script: &str) -> Result<(), Diagnos
 
     // A lesson below the lab would take this run for its own.
     close(state);
-    lab::update::open_session(state, session, stop.map(Notice::Stopped).or(notice.map(Notice::Info)));
+    lab_host::open_session(state, session, stop.map(Notice::Stopped).or(notice.map(Notice::Info)));
     if let Some(lab) = state.screens.lab_mut() {
         lab.show_captions(captions);
     }

@@ -4,7 +4,7 @@
 //! A web page hands over the files that the user has picked, and their contents decide what they are. A *trace* or
 //! *recording* is the log of somebody's own Raft implementation, which is checked and then shown in the lab.
 
-use super::{State, address, notify, own_lesson, store};
+use super::{State, address, lab_host, notify, own_lesson, store};
 use crate::catalog::Setup;
 use crate::checkers::judge::{input, verdict};
 use crate::model::decoding::decode;
@@ -14,7 +14,7 @@ use crate::storage::files::{self, AtomicFile};
 use crate::teaching::progress::record::Progress;
 use crate::teaching::progress::store::{FILE, read_for_import};
 use crate::tui::home::navigation::show_home;
-use crate::tui::lab::{self, Notice};
+use crate::tui::lab::Notice;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -106,7 +106,7 @@ fn judge(state: &mut State, names: &[String]) -> Result<(), Diagnostic> {
 
     address::close(state);
     let text = verdict_lines.join("\n");
-    lab::update::open_session(state, session, Some(Notice::Text(text)));
+    lab_host::open_session(state, session, Some(Notice::Text(text)));
     Ok(())
 }
 

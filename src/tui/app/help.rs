@@ -85,7 +85,8 @@ pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
 }
 
 fn lab_rows(state: &State, lab: &Lab, is_short: bool) -> Vec<HelpRow> {
-    let mut rows = footer::help_rows(state, lab, &state.named_catalog(), is_short);
+    let cx = Context { theme: state.theme, catalog: &state.named_catalog(), lab };
+    let mut rows = footer::help_rows(is_short, |key| screen_binding(state, key), cx);
     rows.extend(toolbar_row(state));
     rows
 }

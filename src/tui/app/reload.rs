@@ -3,12 +3,12 @@
 //! The URL lags behind and holds only what may be shared, and the stored files have what any tab wrote last. So the note
 //! alone says what opens.
 
-use super::{State, address, notify, own_lesson};
+use super::{State, address, lab_host, notify, own_lesson};
 use crate::model::Diagnostic;
 use crate::storage::journal::{Journal, JournalContents};
 use crate::teaching::lesson::runner::Bookmark;
+use crate::tui::lab::Lab;
 use crate::tui::lab::run::captions::Captions;
-use crate::tui::lab::{self, Lab};
 use crate::tui::lesson::{self, LessonScreen};
 use crate::tui::practice::Practice;
 use serde::{Deserialize, Serialize};
@@ -131,7 +131,7 @@ impl OpenLesson {
         lesson::update::save_progress(state);
 
         if self.is_in_lab {
-            lab::update::open_from_lesson(state);
+            lab_host::open_from_lesson(state);
         }
         Ok(())
     }
@@ -153,7 +153,7 @@ impl OpenLab {
         let Ok((session, None, captions)) = Captions::of_script(&script) else { return false };
 
         let journal = Journal::continuing(&state.settings, self.journal);
-        lab::update::open_with_journal(state, session, journal, None);
+        lab_host::open_with_journal(state, session, journal, None);
         if let Some(lab) = state.screens.lab_mut() {
             lab.run.is_stock = !self.is_worth_resuming;
             lab.show_captions(captions);

@@ -8,6 +8,7 @@
 //! home                  always there
 //! ```
 
+use crate::teaching::lesson::Runner;
 use crate::tui::lab::Lab;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lesson::LessonScreen;
@@ -130,6 +131,15 @@ impl Screens {
     pub fn lesson_and_lab(&mut self) -> Option<(&mut LessonScreen, &mut Lab)> {
         match &mut self.open[..] {
             [Screen::Lesson(lesson), Screen::Lab(lab), ..] => Some((lesson, lab)),
+            _ => None,
+        }
+    }
+
+    /// The lab, and the runner of the lesson that it was opened from, if any.
+    pub(super) fn lab_and_runner(&mut self) -> Option<(&mut Lab, Option<&mut Runner>)> {
+        match self.open.as_mut_slice() {
+            [Screen::Lesson(lesson), Screen::Lab(lab), ..] => Some((lab, Some(&mut lesson.runner))),
+            [Screen::Lab(lab), ..] | [_, Screen::Lab(lab), ..] => Some((lab, None)),
             _ => None,
         }
     }

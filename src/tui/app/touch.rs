@@ -4,11 +4,14 @@
 
 use super::State;
 use super::bindings::{binding_of, command_of};
+use super::screen_keys::screen_binding;
 use super::screens::Screen;
 use super::view::MIN_SIZE;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::lab::{picture::marks, view};
+use crate::tui::lab::picture::marks;
+use crate::tui::lab::view;
+use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
 use crate::tui::{home, lesson, practice, tradeoffs};
@@ -44,7 +47,7 @@ fn top_panel(state: &State) -> Panel {
         (Screen::Overlay(overlay), Some(cx)) => {
             return Panel { notice: view::touch::notice(cx), ..overlay.touch_panel(cx.lab, catalog) };
         }
-        (Screen::Lab(_), Some(cx)) => view::touch::panel(state, cx),
+        (Screen::Lab(_), Some(cx)) => view::touch::panel(screen_binding(state, KeyCode::Esc.into()), cx),
         (Screen::Lesson(screen), _) => lesson::touch::panel(state, screen),
         (Screen::Practice(practice), _) => practice::touch::panel(state, practice),
         (Screen::Tradeoffs(screen), _) => tradeoffs::touch::panel(screen, catalog),

@@ -15,9 +15,10 @@ use synod::i18n::Language;
 use synod::model::{Event, NodeId};
 use synod::session::Session;
 use synod::storage::settings::Settings;
+use synod::tui::app::lab_host;
 use synod::tui::app::{Flow, State, update, view};
+use synod::tui::lab::Lab;
 use synod::tui::lab::keys::ROWS;
-use synod::tui::lab::{self, Lab};
 use synod::tui::theme::{Depth, Theme, ThemeName};
 use synod::tui::widgets::torn::forbid_torn_text;
 
@@ -116,7 +117,7 @@ pub fn session(protocol: &str, broken: &[&str], lines: &[&str]) -> Session {
 
 pub fn app(session: Session, language: Language) -> App {
     let mut state = State { size: WIDE, ..new_state(language, Settings::default()) };
-    lab::update::open_session(&mut state, session, None);
+    lab_host::open_session(&mut state, session, None);
     // With the timeline open. `picture/lab_layout.rs` tests how the lab opens.
     state.screens.lab_mut().unwrap().panes.show_timeline(true);
     let mut app = App(state);
@@ -192,7 +193,7 @@ pub fn unframed(text: &str) -> String {
 /// A lab as the home screen opens it, after these keys.
 pub fn home_lab(protocol: &str, keys: &str) -> App {
     let mut app = App(State { size: NARROW, ..new_state(Language::En, Settings::default()) });
-    lab::update::open(&mut app, catalog::protocol(protocol).unwrap());
+    lab_host::open(&mut app, catalog::protocol(protocol).unwrap());
     press(&mut app, keys);
     app
 }
@@ -204,7 +205,7 @@ pub fn five_node_lab(protocol: &str, keys: &str) -> App {
         let mut setup = lab(&app).run.session().setup().clone();
         setup.set("option", "acceptors=all").unwrap();
         app = App(State { size: NARROW, ..new_state(Language::En, Settings::default()) });
-        lab::update::open_session(&mut app, Session::new(setup).unwrap(), None);
+        lab_host::open_session(&mut app, Session::new(setup).unwrap(), None);
     }
     press(&mut app, keys);
     app

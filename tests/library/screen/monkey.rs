@@ -20,10 +20,11 @@ use synod::storage::settings::Settings;
 use synod::teaching::lesson::library;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::bindings::{footer_keys, help_keys};
+use synod::tui::app::lab_host;
 use synod::tui::app::{Flow, State, touch, update};
 use synod::tui::home::navigation;
+use synod::tui::lab::keys;
 use synod::tui::lab::overlay::Overlay;
-use synod::tui::lab::{self, keys};
 use synod::tui::lesson;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
@@ -129,7 +130,7 @@ impl RandomInput {
                 let mut setup = Setup::new(catalog::protocol(self.0.one_of(&["raft", "paxos"])).unwrap());
                 setup.config.nodes = 1 + self.below(9) as u8;
                 setup.config.seed = self.below(1000);
-                lab::update::open_session(&mut state, Session::new(setup).unwrap(), None);
+                lab_host::open_session(&mut state, Session::new(setup).unwrap(), None);
             }
             _ => {
                 let lesson = library()[self.below(library().len() as u64) as usize].lesson();

@@ -5,11 +5,11 @@
 
 use super::{perform, unbound};
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::app::State;
+use crate::tui::app::{State, lab_host};
+use crate::tui::lab::Notice;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::overlay::prompt::Typed;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::{self, Notice};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
 /// Types into the overlay. Returns false if the key does something else there.
@@ -70,7 +70,7 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
         }
 
         state.screens.close_overlay();
-        lab::update::after_action(state);
+        lab_host::after_action(state);
     }
 }
 

@@ -5,11 +5,12 @@
 
 use super::{cancel_offer, interrupt_command, perform};
 use crate::tui::action::{LabCommand, LinkChoice, UiCommand};
-use crate::tui::app::State;
 use crate::tui::app::bindings::binding;
 use crate::tui::app::screens::Screen;
+use crate::tui::app::{State, lab_host};
+use crate::tui::lab::Lab;
+use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::panes::{Pane, Target};
-use crate::tui::lab::{self, Lab, overlay::Overlay};
 use crate::tui::terminal::{KeyCode, MouseButton, MouseEvent, MouseEventKind};
 
 /// A click performs the key whose label it hits, or selects what it hits.
@@ -47,7 +48,7 @@ fn turn_wheel(state: &mut State, mouse: MouseEvent, by: isize) {
     if !matches!(state.screens.top(), Screen::Lab(_)) {
         press(state, if by < 0 { KeyCode::Up } else { KeyCode::Down });
     } else if let Some(pane) = state.hit_map.pane_at(mouse.column, mouse.row) {
-        lab::update::wheel(state, pane, by);
+        lab_host::wheel(state, pane, by);
     }
 }
 

@@ -9,10 +9,8 @@ use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::Runner;
 use crate::teaching::lesson::markup::Block;
 use crate::teaching::lesson::mission::MissionProgress;
-use crate::tui::app::State;
 use crate::tui::lab::mode::{Mode, Task};
 use crate::tui::lab::{Lab, Notice};
-use crate::tui::lesson::update::save_progress;
 use crate::util::text_layout::width;
 
 /// The forms of a goal that has just replaced a missed one, from the longest.
@@ -25,12 +23,10 @@ const MARGINS: u16 = 2;
 /// The columns of the check mark before a notice.
 const MARK: u16 = 2;
 
-/// Checks the goals of the open mission, if there is one, and updates what the lab shows of it.
-pub fn follow(state: &mut State) {
-    let (columns, _) = state.size;
-    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
-    let runner = &mut screen.runner;
-    let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return };
+/// Checks the goals of the lesson's mission, if it has one, and updates what the lab shows of it. Returns whether the
+/// learner has reached another goal.
+pub fn follow(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
+    let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return false };
 
     if before.is_before_start(lab.run.session()) {
         lab.run_command(ScriptCommand::Goto(before.start as u64));
@@ -84,9 +80,7 @@ pub fn follow(state: &mut State) {
     }
 
     lab.run.mode = Mode::Mission(Task::of(runner), status);
-    if has_advanced {
-        save_progress(state);
-    }
+    has_advanced
 }
 
 fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
@@ -186,9 +180,7 @@ pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
 }
 
 /// Undoes the last key. From a missed goal, goes back until it is open again, unless that key accepted an offer.
-pub(crate) fn undo(state: &mut State) {
-    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
-    let runner = &mut screen.runner;
+pub(crate) fn undo(lab: &mut Lab, runner: &mut Runner) {
     let played_moves = runner.mission_progress().map_or(&[][..], |progress| &progress.played_moves);
     let was_played = lab.run.last_intervention().is_some_and(|moment| played_moves.contains(&moment));
     if was_played || runner.why_missed(lab.run.facts()).is_none() {

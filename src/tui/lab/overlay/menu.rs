@@ -49,7 +49,7 @@ pub struct MenuItem {
 }
 
 /// An enabled item without a key or a description.
-fn item(label: UiText, action: LabCommand) -> MenuItem {
+fn item(label: UiText, command: impl Into<UiCommand>) -> MenuItem {
     MenuItem {
         key: "",
         checked: false,
@@ -57,7 +57,7 @@ fn item(label: UiText, action: LabCommand) -> MenuItem {
         heading: None,
         label,
         description: Vec::new(),
-        command: UiCommand::LabCommand(action),
+        command: command.into(),
     }
 }
 

@@ -14,9 +14,9 @@ use synod::teaching::lesson::runner::Page;
 use synod::teaching::lesson::sheet::{Compactness, SheetItem, TextRole, lay_out};
 use synod::teaching::progress::record::Progress;
 use synod::tui::action::UiCommand;
+use synod::tui::app::lab_host;
 use synod::tui::app::{State, address, files, screen_reader, update, view};
 use synod::tui::home::navigation;
-use synod::tui::lab;
 use synod::tui::theme::ThemeName;
 
 /// The home screen of a user whose files are in this folder.
@@ -150,7 +150,7 @@ fn a_recorded_run_keeps_its_own_node_names_until_it_is_closed() {
     let (mut recorded, mut simulated) = (home(&folder), home(&folder));
     files::open(&mut recorded, &[file.display().to_string()]);
     recorded.screens.lab_mut().unwrap().notice = None;
-    lab::update::open_session(&mut simulated, session("raft", &[], &["fire n2 election"]), None);
+    lab_host::open_session(&mut simulated, session("raft", &[], &["fire n2 election"]), None);
     for _ in 0..2 {
         let (own, standard) = (heard(&recorded), heard(&simulated));
         assert!(own.contains("beta") && !own.contains("n2"), "{own}");
@@ -205,7 +205,7 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
 fn a_run_that_was_only_watched_stays_so_at_its_address_but_not_in_a_link() {
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
-    lab::update::open_to_break_a_rule(&mut state, "raft");
+    lab_host::open_to_break_a_rule(&mut state, "raft");
     press(&mut state, "g g");
     let (watched, shared) = (address::of(&state), address::to_share(&state).unwrap());
 

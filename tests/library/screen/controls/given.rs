@@ -129,7 +129,7 @@ fn assert_resumes(script: &str, lines: &[&str]) -> Session {
     let folder = tempfile::tempdir().unwrap();
     let settings = || Settings::read(Some(folder.path().into()));
     let mut app = App(State { size: NARROW, ..new_state(Language::En, settings()) });
-    synod::tui::lab::update::open_session(&mut app, Session::from_script(script).unwrap().0, None);
+    synod::tui::app::lab_host::open_session(&mut app, Session::from_script(script).unwrap().0, None);
     for line in lines {
         match *line {
             "u" => press(&mut app, "u"),

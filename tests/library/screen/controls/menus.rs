@@ -218,7 +218,7 @@ fn a_proposer_in_the_minority_leaves_its_rival_a_majority() {
 fn break_a_rule_keeps_its_other_protocol_after_a_story() {
     let mut app = home_lab("raft", "b tab");
     assert_eq!(lab(&app).run.facts().profile.name, "raft");
-    synod::tui::lab::update::open_to_break_a_rule(&mut app, "raft");
+    synod::tui::app::lab_host::open_to_break_a_rule(&mut app, "raft");
     press(&mut app, "g b tab");
     assert_eq!(lab(&app).run.facts().profile.name, "paxos");
 }

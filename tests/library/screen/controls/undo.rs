@@ -98,7 +98,7 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
             let folder = tempfile::tempdir().unwrap();
             let settings = || Settings::read(Some(folder.path().into()));
             let mut app = App(State { size: (40, 12), ..new_state(Language::En, settings()) });
-            synod::tui::lab::update::open(&mut app, entry);
+            synod::tui::app::lab_host::open(&mut app, entry);
 
             let mut random = Rng(seed * 6 + index);
             let mut context = format!("{} →", entry.profile.name);

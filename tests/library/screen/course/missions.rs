@@ -293,7 +293,7 @@ fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
 fn going_back_never_leaves_a_later_message_selected() {
     for keys in ["u", "←", "`:back 3` enter", "`:goto 0` enter", "R"].thin(3) {
         let mut free_lab = App(home(Language::En));
-        synod::tui::lab::update::open(&mut free_lab, synod::catalog::protocol("paxos").unwrap());
+        synod::tui::app::lab_host::open(&mut free_lab, synod::catalog::protocol("paxos").unwrap());
         press(&mut free_lab, "c enter");
 
         for mut app in [free_lab, open("half-accepted", Language::En)] {

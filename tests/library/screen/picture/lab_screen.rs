@@ -27,7 +27,7 @@ const PAXOS: &str = "cluster paxos nodes=3; request n1 X; deliver n1>n1; deliver
 fn opened(script: &str, language: Language) -> App {
     let lines: Vec<&str> = script.split("; ").collect();
     let mut state = State { size: (80, 24), ..new_state(language, Settings::default()) };
-    synod::tui::lab::update::open_session(&mut state, session("raft", &[], &lines), None);
+    synod::tui::app::lab_host::open_session(&mut state, session("raft", &[], &lines), None);
     App(state)
 }
 

@@ -13,7 +13,8 @@ use synod::i18n::Language;
 use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::app::State;
-use synod::tui::lab::{self, Notice};
+use synod::tui::app::lab_host;
+use synod::tui::lab::Notice;
 
 /// The moves between a kill and a late restart.
 const MOVES_WHILE_DOWN: usize = 3;
@@ -59,14 +60,14 @@ impl User {
 
     pub fn in_lab(session: Session, size: (u16, u16), language: Language) -> User {
         let mut app = still_app(size, language);
-        lab::update::open_session(&mut app, session, None);
+        lab_host::open_session(&mut app, session, None);
         User::of(app)
     }
 
     /// A home lab after keys whose screens have been checked before.
     pub fn after(setting: Setting, keys: &[String]) -> User {
         let mut app = still_app(setting.size, setting.language);
-        lab::update::open(&mut app, catalog::protocol(setting.protocol).unwrap());
+        lab_host::open(&mut app, catalog::protocol(setting.protocol).unwrap());
         press_without_frames(&mut app, &keys.join(" "));
         User { keys: keys.to_vec(), ..User::of(app) }
     }

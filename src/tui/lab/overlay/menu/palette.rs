@@ -144,5 +144,5 @@ fn theme_item(theme: ThemeName) -> MenuItem {
 /// The item for a lesson that a search has found.
 pub fn lesson_item(card: &'static LessonCard, language: Language) -> MenuItem {
     let label = UiText::plain("palette.lesson").with("title", card.title(language).to_string());
-    item(label, LabCommand::Lesson(&card.id)).described("palette.lesson-about")
+    item(label, UiCommand::OpenLesson(&card.id)).described("palette.lesson-about")
 }

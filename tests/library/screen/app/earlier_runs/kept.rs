@@ -12,9 +12,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use synod::session::Session;
 use synod::storage::journal::stored::{Standing, least_needed_first};
+use synod::tui::app::lab_host::resume;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::home::navigation::show_home;
-use synod::tui::lab::update::resume;
 
 /// Keys that continue a run, go back in it, or replace it.
 const KEYS: [&str; 13] = [

@@ -1,0 +1,163 @@
+//! Connects the lab with the lesson below it.
+//!
+//! During the learner's *turn*, when the lesson waits for the learner to act, the lab continues the lesson's run and its
+//! events count toward the task. Otherwise it works on a copy, and the lesson resumes where it was.
+
+use super::open::restore_views;
+use crate::model::{MessageId, UiText};
+use crate::teaching::lesson::runner::Page;
+use crate::tui::app::State;
+use crate::tui::app::screens::Screen;
+use crate::tui::lab::mode::{Mode, Task};
+use crate::tui::lab::panes::Target;
+use crate::tui::lab::{Lab, Notice, mission};
+use crate::tui::lesson;
+
+/// Opens the run that the lesson shows.
+pub fn open_from_lesson(state: &mut State) {
+    let Some(screen) = state.screens.lesson_mut() else { return };
+    screen.playback = None;
+    screen.autoplay_in = None;
+
+    let is_turn = screen.page() == Page::Exercise;
+    let learners_run = if is_turn { screen.runner.lend() } else { None };
+    let session = learners_run.unwrap_or_else(|| screen.runner.copy_of_run());
+    let mut lab = Lab::unrecorded(session);
+    if is_turn {
+        lab.run.begin_exercise(Task::of(&screen.runner));
+    } else {
+        lab.notice = Some(Notice::Info(UiText::plain("notice.unrecorded")));
+    }
+
+    // The lab keeps the lesson's selection, unless that message has been dropped since.
+    let selected = screen.message.map(MessageId).filter(|id| lab.run.in_flight(*id).is_some());
+    lab.selection.event = selected.map(Target::Message);
+    if screen.runner.is_mission() {
+        lab.explain_last_phase();
+    } else {
+        lab.selection.node = screen.node;
+        lab.selection.is_node_pinned = is_turn;
+    }
+    if screen.is_question() {
+        lab.hide_answers();
+    }
+    lab.hint = None;
+    state.screens.open(Screen::Lab(Box::new(lab)));
+    restore_views(state);
+    follow_mission(state);
+}
+
+/// During the learner's turn, announces and stores a win as soon as the conditions of the task are met.
+pub(super) fn check_task(state: &mut State) {
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    if screen.page() != Page::Exercise {
+        return;
+    }
+
+    if screen.runner.is_mission() {
+        return follow_mission(state);
+    }
+
+    let (was_reached, earlier_record) = (screen.is_reached(), screen.runner.record());
+    screen.runner.check_lent_run(lab.run.session());
+    lab.run.mode = Mode::Exercise(Task::of(&screen.runner));
+    if screen.is_reached() && !was_reached {
+        lab.notice = Some(Notice::Success(UiText::plain("lab.reached")));
+    }
+    if screen.runner.record() != earlier_record {
+        lesson::update::save_progress(state);
+    }
+}
+
+/// Gives the run of a closed lab back to its lesson, if it is the learner's turn.
+pub(crate) fn hand_back_run(state: &mut State, lab: Option<Box<Lab>>) {
+    let Some((screen, lab)) = state.screens.lesson_mut().zip(lab) else { return };
+    if screen.page() != Page::Exercise {
+        return;
+    }
+
+    screen.runner.take_over(lab.run.into_session());
+    screen.message = None;
+    screen.close_explanation();
+    screen.playback = None;
+    lesson::update::refresh(screen);
+    state.exercise_moves.note(screen);
+}
+
+/// Replaces the lab with one at the start of the mission, or says why there is no need to.
+pub(super) fn rewind_mission(state: &mut State) {
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    let starts_afresh = screen.runner.starts_afresh(lab.run.session());
+    if !starts_afresh && !lab.run.mode.has_open_goal() {
+        lab.notice = Some(Notice::Hint("mission.solved-already".into()));
+        return;
+    }
+
+    let step_before = lab.run.facts().step;
+    lab.run.note_rewind(&screen.runner);
+    let rewinds = lab.run.take_rewinds();
+    screen.runner.rewind_mission(starts_afresh);
+    open_from_lesson(state);
+
+    // Otherwise the key would seem to be ignored.
+    let (columns, _) = state.size;
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    lab.run.set_rewinds(rewinds);
+    if starts_afresh {
+        lab.notice = Some(Notice::Info(screen.runner.fresh_start_notice()));
+        lesson::update::save_progress(state);
+    } else if lab.run.facts().step == step_before {
+        lab.refuse(UiText::plain("mission.at-start"));
+    } else {
+        mission::update::confirm_kept_ending(&screen.runner, lab, columns);
+    }
+}
+
+/// Replaces the lab with one at the step from which the mission was last rewound.
+pub(super) fn undo_rewind(state: &mut State) {
+    let Some(lab) = state.screens.lab_mut() else { return };
+    let mut rewinds = lab.run.take_rewinds();
+    let Some(bookmark) = rewinds.pop() else { return };
+
+    let lab = state.screens.close_lab();
+    hand_back_run(state, lab);
+    if let Some(screen) = state.screens.lesson_mut() {
+        screen.runner.return_to_step(&bookmark);
+    }
+    lesson::update::save_progress(state);
+    open_from_lesson(state);
+
+    if let Some(lab) = state.screens.lab_mut() {
+        lab.run.set_rewinds(rewinds);
+        let undone = UiText::plain("notice.undone").with("step", lab.run.facts().step);
+        lab.notice.get_or_insert(Notice::Info(undone));
+    }
+}
+
+/// Checks the goals of the open mission, if there is one, and stores the progress.
+pub(crate) fn follow_mission(state: &mut State) {
+    let (columns, _) = state.size;
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    let has_advanced = mission::update::follow(lab, &mut screen.runner, columns);
+    if has_advanced {
+        lesson::update::save_progress(state);
+    }
+}
+
+pub(super) fn show_goal_hint(state: &mut State) {
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
+    let has_shown_hint = mission::hints::show(lab, &mut screen.runner);
+    if has_shown_hint {
+        lesson::update::save_progress(state);
+    }
+}
+
+/// Shows the hint that a search has found, and returns whether it has found one.
+pub(crate) fn poll_goal_hint(state: &mut State) -> bool {
+    let Some((screen, lab)) = state.screens.lesson_and_lab() else { return false };
+    let has_shown_hint = mission::hints::poll_search(lab, &mut screen.runner);
+    if has_shown_hint {
+        lesson::update::save_progress(state);
+    }
+    has_shown_hint
+}

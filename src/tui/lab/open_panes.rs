@@ -1,0 +1,111 @@
+//! Opens and closes the panes. They share the screen, so opening one may close another.
+
+use super::outcome::Closed;
+use super::panes::Pane;
+use super::{Lab, Notice};
+
+impl Lab {
+    pub(super) fn toggle_pane(&mut self, pane: Pane) {
+        if pane == Pane::Inspector {
+            self.toggle_inspector();
+        } else {
+            self.focus(if self.panes.focus() == pane { Pane::InFlight } else { pane });
+        }
+    }
+
+    pub(super) fn toggle_printed_view(&mut self, name: &'static str) {
+        let is_open = self.panes.side() == Some(Pane::Printed) && self.panes.printed() == name;
+        self.panes.set_printed(name);
+        self.focus(if is_open { Pane::InFlight } else { Pane::Printed });
+    }
+
+    pub(super) fn toggle_map(&mut self) {
+        self.panes.show_map(!self.panes.has_map());
+        self.panes.show_sequence(false);
+        self.focus(Pane::InFlight);
+    }
+
+    /// Answers `esc`. It closes a printed text, or else the innermost open thing or a command's error.
+    pub(crate) fn escape(&mut self) -> Closed {
+        let had_error = self.shows_command_error();
+        let closed_notice = self.notice.take();
+        if matches!(closed_notice, Some(Notice::Text(_))) {
+            return Closed::Other;
+        }
+
+        let had_timeline = self.panes.has_timeline();
+        let closed_something = self.close_innermost();
+        if !closed_something && !had_error {
+            Closed::Lab
+        } else if had_timeline && !self.panes.has_timeline() {
+            Closed::Timeline
+        } else {
+            Closed::Other
+        }
+    }
+
+    /// Closes the innermost open thing: a search, playback, the sequence diagram, a comparison, a pane, the inspector or
+    /// the timeline. Returns false if the lab itself is to be closed.
+    fn close_innermost(&mut self) -> bool {
+        if self.searches.condition.is_some() {
+            self.searches.condition = None;
+        } else if self.clock.playing {
+            self.pause();
+        } else if self.is_sequence_focused() {
+            self.close_sequence();
+        } else if self.shows_comparison() && self.panes.focus() == Pane::InFlight {
+            self.compare(None);
+            return !self.run.mode.is_detour();
+        } else if self.has_open_pane() {
+            self.close_pane();
+        } else if self.panes.has_inspector() {
+            self.panes.show_inspector(false);
+        } else if self.panes.has_timeline() {
+            self.toggle_timeline();
+        } else {
+            return false;
+        }
+        true
+    }
+
+    /// Takes one step out of the open pane: back to the earlier explanation, out of the zoom, or to the pending events.
+    fn close_pane(&mut self) {
+        let earlier = self.explanation.take_earlier();
+        if self.panes.focus() == Pane::Explanation
+            && let Some(earlier) = earlier
+        {
+            self.return_to_explanation(earlier);
+        } else if self.panes.is_zoomed() {
+            self.panes.toggle_zoom();
+        } else {
+            self.focus(Pane::InFlight);
+        }
+    }
+
+    /// Whether `esc` closes something before it leaves the lab.
+    pub fn is_anything_open(&self) -> bool {
+        self.has_open_pane()
+            || self.clock.playing
+            || self.panes.has_sequence()
+            || self.panes.has_inspector()
+            || self.panes.has_timeline()
+    }
+
+    /// Whether the timeline is what `esc` would close.
+    pub(crate) fn is_timeline_closed_next(&self) -> bool {
+        let has_other_use = self.has_open_pane()
+            || self.clock.playing
+            || self.panes.has_sequence()
+            || self.panes.has_inspector()
+            || self.panes.is_covered();
+        self.panes.has_timeline() && !has_other_use
+    }
+
+    /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
+    pub fn has_open_pane(&self) -> bool {
+        self.searches.condition.is_some()
+            || self.panes.side().is_some()
+            || self.panes.focus() != Pane::InFlight
+            || self.shows_comparison()
+    }
+}
