@@ -2,7 +2,6 @@
 
 use super::Lab;
 use super::panes::outlook::OutlookPane;
-use super::panes::verdicts::VerdictsPane;
 use super::search::SearchTask;
 use super::show::PendingView;
 use super::work_status::WorkStatus;
@@ -21,7 +20,7 @@ const SLICE: Duration = Duration::from_millis(20);
 pub(super) struct Searches {
     pub condition: Option<SearchTask>,
     pub outlook: OutlookPane,
-    pub verdicts: VerdictsPane,
+
     pub view: Option<PendingView>,
 }
 
@@ -48,7 +47,9 @@ impl Lab {
             poll = self.poll_search(elapsed);
         }
         if poll == WorkStatus::Idle {
-            poll = self.poll_verdicts(elapsed);
+            let (status, requests) = self.verdicts.poll(elapsed, &self.run, &self.panes);
+            self.carry_out(requests);
+            poll = status;
         }
         if poll == WorkStatus::Idle {
             poll = self.poll_outlook();
@@ -59,13 +60,13 @@ impl Lab {
     /// Whether any background search has to be polled.
     pub fn is_searching(&self) -> bool {
         let seeks_condition = self.search_task().and_then(SearchTask::running_time).is_some();
-        seeks_condition || self.needs_outlook() || self.needs_verdicts()
+        seeks_condition || self.needs_outlook() || self.verdicts.needs_poll(&self.run, &self.panes)
     }
 
     /// Whether the search for a condition or for the verdicts is running, and has kept the user waiting.
     pub(crate) fn has_long_search(&self) -> bool {
         let is_long = |elapsed: Duration| elapsed.as_secs() >= LONG_SEARCH_SECONDS;
         self.search_task().and_then(SearchTask::running_time).is_some_and(is_long)
-            || self.searches.verdicts.running_time().is_some_and(is_long)
+            || self.verdicts.running_time().is_some_and(is_long)
     }
 }

@@ -4,7 +4,7 @@
 //! one are *recorded*, and the hint says which of them will be replayed. During playback it says what the keys do.
 //! Otherwise it suggests one of the [`experiments`] or the next stop of the [`tour`], or it stays empty.
 
-use super::panes::Pane;
+use super::panes::{Pane, verdicts};
 use super::{Lab, Notice};
 use crate::model::{Datum, Event, Facts, UiText};
 use crate::tui::widgets::hit_map::HitMap;
@@ -107,7 +107,8 @@ impl Lab {
         if let Some(story) = self.run.story() {
             return Some(self.run.story_hint(story));
         }
-        if self.failing_run().is_some() || (self.shows_verdicts() && self.run.timer_bug_situation().is_some())
+        if self.verdicts.failing_run(&self.run, &self.panes).is_some()
+            || (verdicts::are_shown(&self.run, &self.panes) && self.run.timer_bug_situation().is_some())
         {
             return Some("hint.watch-failure".into());
         }
@@ -188,7 +189,10 @@ impl Lab {
     /// Right after a bug is injected, offers its story. After the story, offers the way back to a healthy cluster.
     fn injection_hint(&self) -> Option<UiText> {
         let is_injection = matches!(self.run.session().history().last_step()?.event, Event::InjectBug(_));
-        if !is_injection || self.shows_verdicts() || self.check_verdicts_apply().is_err() {
+        if !is_injection
+            || verdicts::are_shown(&self.run, &self.panes)
+            || verdicts::check_applicable(&self.run).is_err()
+        {
             return None;
         }
         Some(UiText::plain(if self.run.has_seen_bugs_fail() { "hint.remove-bug" } else { "hint.injected" }))
@@ -201,7 +205,7 @@ impl Lab {
         }
         matches!(self.run.last_user_action(), Some(Event::InjectBug(_)))
             && !self.run.has_seen_bugs_fail()
-            && self.check_verdicts_apply().is_ok()
+            && verdicts::check_applicable(&self.run).is_ok()
     }
 
     /// Whether the next recorded step is something that the user did, and the cluster could continue without it.

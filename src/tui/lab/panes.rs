@@ -1,13 +1,18 @@
 //! The panes of the lab, which of them are open, and what can be selected in them. Each has a submodule.
+//!
+//! A pane owns its state, and never sees the lab or changes the run. It reads the [`LabRun`](super::run::LabRun), the
+//! [`Selection`](super::selection::Selection) and the open [`Panes`], and answers with [requests](request::PaneRequest).
 
 pub mod algorithm;
 pub(crate) mod clients;
+pub mod drawing;
 pub mod events;
 pub mod explanation;
 pub(crate) mod given_run;
 pub mod inspector;
 pub(crate) mod outlook;
 pub(crate) mod pages;
+pub mod request;
 pub mod sequence;
 pub(crate) mod side_panes;
 pub mod timeline;

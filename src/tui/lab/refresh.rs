@@ -45,7 +45,7 @@ impl Lab {
     fn update_selection(&mut self) {
         // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
         // second `k` drops its messages and does not kill another node.
-        self.selection.is_node_restarted &= self.is_selected_up();
+        self.selection.is_node_restarted &= self.selection.is_node_up(&self.run);
         let keeps_node = self.selection.is_node_pinned
             || self.selection.is_node_restarted
             || !self.run.left_in_flight(self.selection.node).is_empty();

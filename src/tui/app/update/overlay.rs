@@ -9,7 +9,7 @@ use crate::tui::app::{State, lab_host};
 use crate::tui::lab::Notice;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::overlay::prompt::Typed;
-use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::{Pane, verdicts};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
 /// Types into the overlay. Returns false if the key does something else there.
@@ -34,7 +34,7 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) -> bool {
     }
 
     // The verdicts pane does its own search for any violation.
-    let uses_verdicts = prompt.asks_for_any_violation() && lab.check_verdicts_apply().is_ok();
+    let uses_verdicts = prompt.asks_for_any_violation() && verdicts::check_applicable(&lab.run).is_ok();
     match prompt.handle_key(key, &lab.commands.history, lab.run.session()) {
         Typed::Ignored => return false,
         Typed::Edited => {}

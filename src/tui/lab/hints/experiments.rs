@@ -47,19 +47,21 @@ impl Lab {
             "blocked.request"
         };
 
-        Some(match self.run.facts().first_recovery_step_preferring(self.restart_target())? {
-            RecoveryStep::Restart(node) if is_missing_proposer(node) => {
-                self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
-            }
-            RecoveryStep::Resume(node) if is_missing_proposer(node) => {
-                node_hint("hint.resume-proposer", node)
-            }
-            RecoveryStep::Restart(node) => {
-                self.restart_hint(node, "hint.no-majority", "hint.select-no-majority").with("kind", blocked)
-            }
-            RecoveryStep::Resume(node) => node_hint("hint.resume", node).with("kind", blocked),
-            RecoveryStep::Heal => UiText::plain("hint.heal").with("kind", blocked),
-        })
+        Some(
+            match self.run.facts().first_recovery_step_preferring(self.selection.restart_target(&self.run))? {
+                RecoveryStep::Restart(node) if is_missing_proposer(node) => {
+                    self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
+                }
+                RecoveryStep::Resume(node) if is_missing_proposer(node) => {
+                    node_hint("hint.resume-proposer", node)
+                }
+                RecoveryStep::Restart(node) => self
+                    .restart_hint(node, "hint.no-majority", "hint.select-no-majority")
+                    .with("kind", blocked),
+                RecoveryStep::Resume(node) => node_hint("hint.resume", node).with("kind", blocked),
+                RecoveryStep::Heal => UiText::plain("hint.heal").with("kind", blocked),
+            },
+        )
     }
 
     /// An experiment that cannot wait until the cluster is quiet.
@@ -99,7 +101,7 @@ impl Lab {
 
     /// Like [`action_hint`](Self::action_hint), for a restart. `r` may restart a node that is not selected.
     pub(super) fn restart_hint(&self, node: NodeId, key: &'static str, select_first: &'static str) -> UiText {
-        node_hint(if self.restart_target() == node { key } else { select_first }, node)
+        node_hint(if self.selection.restart_target(&self.run) == node { key } else { select_first }, node)
     }
 
     /// What can be done while the cluster replaces its first leader.

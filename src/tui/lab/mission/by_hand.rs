@@ -65,7 +65,9 @@ impl Lab {
             Event::Crash(_) => key("k"),
             Event::Restart(_) => key("r"),
             Event::Timeout(..) if subject.is_some() => key("t"),
-            Event::Request(..) if self.is_selected_up() => UiText::plain("mission.offer-request"),
+            Event::Request(..) if self.selection.is_node_up(&self.run) => {
+                UiText::plain("mission.offer-request")
+            }
             _ => self.menu_or_command(event, runner),
         };
         offer.with("move", runner.move_phrase(event, self.run.session().cluster()))

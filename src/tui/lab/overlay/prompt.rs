@@ -119,12 +119,12 @@ impl Prompt {
     pub fn request(lab: &Lab) -> Prompt {
         let route = RequestRoute {
             offered: lab.run.recipient(lab.selection.node),
-            is_selected_up: lab.is_selected_up(),
+            is_selected_up: lab.selection.is_node_up(&lab.run),
             // The goals of a mission depend on which node is asked.
             prefers_selected: lab.run.mode.mission().is_some()
                 && lab.has_just_selected_node()
-                && lab.is_selected_up(),
-            rejection: lab.rejection_key(),
+                && lab.selection.is_node_up(&lab.run),
+            rejection: lab.selection.rejection_key(&lab.run),
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;

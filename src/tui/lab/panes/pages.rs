@@ -1,6 +1,6 @@
 //! The views that have several pages. The frame of such a view names the others, and `tab` turns to the next.
 
-use super::Pane;
+use super::{Pane, verdicts};
 use crate::session::show::history_views;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::context::Context;
@@ -33,7 +33,7 @@ fn other_pages(lab: &Lab) -> Vec<Page> {
     }
 
     let is_allowed = |pane: &Pane| match pane {
-        Pane::Verdicts => lab.check_verdicts_apply().is_ok(),
+        Pane::Verdicts => verdicts::check_applicable(&lab.run).is_ok(),
         Pane::Outlook => lab.run.mode.mission().is_none(),
         _ => true,
     };

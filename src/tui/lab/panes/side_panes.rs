@@ -5,9 +5,8 @@
 //!
 //! Each pane adds its text to a [`TextRows`], which wraps it and remembers what a click on each row selects.
 
-use super::Pane;
-use super::clients;
 use super::outlook::view::add_outlook;
+use super::{Pane, clients, verdicts};
 use crate::session::describe;
 use crate::sim::script::LocatedText;
 use crate::tui::lab::context::Context;
@@ -19,7 +18,7 @@ pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
     let mut rows = TextRows::new(columns.into());
     match pane {
         Pane::Outlook => add_outlook(cx, &mut rows),
-        Pane::Verdicts => super::verdicts::view::pane(cx, &mut rows),
+        Pane::Verdicts => verdicts::view::add_in_full(&cx.lab.verdicts, cx.for_pane(), &mut rows),
         Pane::Clients => clients::table(cx, &mut rows),
         Pane::Guarantees => add_guarantees(cx, &mut rows),
         Pane::Printed if cx.lab.shows_run_to_given() => super::given_run::add_script(cx, &mut rows),

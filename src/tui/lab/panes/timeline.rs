@@ -9,6 +9,7 @@
 //! the start, and decides its column. A branch runs from its *fork* to its *tip*. A long run does not fit, so only the
 //! depths in a [`Window`] around the current step are drawn.
 
+use super::drawing::record_click;
 use super::{Pane, Target};
 use crate::model::Event;
 use crate::sim::history::MomentId;
@@ -16,7 +17,7 @@ use crate::sim::history::timeline::Landmark;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
-use crate::tui::lab::context::{Context, record_click};
+use crate::tui::lab::context::Context;
 use crate::tui::widgets::paint::{Painter, below};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;

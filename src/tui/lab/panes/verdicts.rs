@@ -4,11 +4,11 @@
 //! and still makes progress, and a [`FailingRun`] is a run in which it fails. The user can *watch* that run, which then
 //! becomes a [story](crate::tui::lab::story).
 
-use super::Pane;
+use super::{Pane, Panes};
 use crate::catalog::Setup;
 use crate::experiments::what_if::{FailingRun, WhatIfReport, check_supported};
 use crate::model::UiText;
-use crate::tui::lab::Lab;
+use crate::tui::lab::run::LabRun;
 use crate::util::background::Background;
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,7 +18,7 @@ pub(crate) mod view;
 
 /// The verdicts, and whether the user waits for their failing run.
 #[derive(Debug, Default)]
-pub(crate) struct VerdictsPane {
+pub struct VerdictsPane {
     latest: Option<Verdicts>,
     /// Set while `g` waits for the search.
     is_awaited: bool,
@@ -39,6 +39,25 @@ impl VerdictsPane {
     pub fn stop_waiting(&mut self) {
         self.is_awaited = false;
     }
+
+    /// The verdicts, if they are shown and are about the protocol as it is now.
+    pub(crate) fn current(&self, run: &LabRun, panes: &Panes) -> Option<&Verdicts> {
+        if !are_shown(run, panes) {
+            return None;
+        }
+        self.latest.as_ref().filter(|verdicts| is_current_subject(&verdicts.subject, run))
+    }
+
+    /// The run behind the verdicts that are shown, if one fails.
+    pub(crate) fn failing_run(&self, run: &LabRun, panes: &Panes) -> Option<&Arc<FailingRun>> {
+        let verdicts = self.current(run, panes)?;
+        let finding = verdicts.report.finding()?;
+
+        // A run that also fails without the bug must not stand in for the one that the search may still find.
+        let may_be_replaced = finding.is_baseline && verdicts.report.has_change;
+        let is_provisional = verdicts.search.is_some() && (may_be_replaced || verdicts.report.is_shrinking);
+        if is_provisional { None } else { Some(finding) }
+    }
 }
 
 /// The search for a run in which the protocol fails, and its results so far.
@@ -52,62 +71,41 @@ pub struct Verdicts {
     search: Option<Background<WhatIfReport>>,
 }
 
-impl Lab {
-    /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
-    pub fn check_verdicts_apply(&self) -> Result<(), UiText> {
-        let is_special = self.run.facts().config.hides_bugs
-            || self.run.mode.task().is_some()
-            || self.run.session().setup().recording.is_some();
-        if is_special {
-            return Err(UiText::plain("algorithm.no-verdicts"));
-        }
-        check_supported(self.run.facts().profile, &self.run.facts().config)
+/// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
+pub fn check_applicable(run: &LabRun) -> Result<(), UiText> {
+    let is_special = run.facts().config.hides_bugs
+        || run.mode.task().is_some()
+        || run.session().setup().recording.is_some();
+    if is_special {
+        return Err(UiText::plain("algorithm.no-verdicts"));
     }
+    check_supported(run.facts().profile, &run.facts().config)
+}
 
-    /// Whether the open pane shows verdicts.
-    pub fn shows_verdicts(&self) -> bool {
-        let is_wanted = match self.panes.side() {
-            Some(Pane::Algorithm) => !self.run.facts().injected_bugs.is_empty() && !self.run.is_watching(),
-            side => side == Some(Pane::Verdicts),
-        };
-        is_wanted && self.check_verdicts_apply().is_ok()
-    }
+/// Whether the open pane shows verdicts.
+pub fn are_shown(run: &LabRun, panes: &Panes) -> bool {
+    let is_wanted = match panes.side() {
+        Some(Pane::Algorithm) => !run.facts().injected_bugs.is_empty() && !run.is_watching(),
+        side => side == Some(Pane::Verdicts),
+    };
+    is_wanted && check_applicable(run).is_ok()
+}
 
-    /// The setup to judge: that of the run, with the bugs and options of the current step.
-    pub(crate) fn verdict_subject(&self) -> Setup {
-        let mut setup = self.run.session().setup().clone();
-        setup.injected_bugs = self.run.facts().injected_bugs.clone();
-        setup.config = self.run.facts().config;
-        setup
-    }
+/// The setup to judge: that of the run, with the bugs and options of the current step.
+fn current_subject(run: &LabRun) -> Setup {
+    let mut setup = run.session().setup().clone();
+    setup.injected_bugs = run.facts().injected_bugs.clone();
+    setup.config = run.facts().config;
+    setup
+}
 
-    /// The verdicts, if they are shown and are about the protocol as it is now.
-    pub(crate) fn current_verdicts(&self) -> Option<&Verdicts> {
-        if !self.shows_verdicts() {
-            return None;
-        }
-        self.searches.verdicts.latest.as_ref().filter(|verdicts| self.is_current_subject(&verdicts.subject))
-    }
+/// Whether a setup has the protocol, the bugs and the options of the current step.
+fn is_current_subject(subject: &Setup, run: &LabRun) -> bool {
+    // The search chooses its own cluster sizes.
+    let mut config = subject.config;
+    config.nodes = run.facts().config.nodes;
 
-    /// Whether a setup has the protocol, the bugs and the options of the current step.
-    fn is_current_subject(&self, subject: &Setup) -> bool {
-        // The search chooses its own cluster sizes.
-        let mut config = subject.config;
-        config.nodes = self.run.facts().config.nodes;
-
-        subject.profile().name == self.run.facts().profile.name
-            && subject.injected_bugs == self.run.facts().injected_bugs
-            && config == self.run.facts().config
-    }
-
-    /// The run behind the verdicts that are shown, if one fails.
-    pub(crate) fn failing_run(&self) -> Option<&Arc<FailingRun>> {
-        let verdicts = self.current_verdicts()?;
-        let finding = verdicts.report.finding()?;
-
-        // A run that also fails without the bug must not stand in for the one that the search may still find.
-        let may_be_replaced = finding.is_baseline && verdicts.report.has_change;
-        let is_provisional = verdicts.search.is_some() && (may_be_replaced || verdicts.report.is_shrinking);
-        if is_provisional { None } else { Some(finding) }
-    }
+    subject.profile().name == run.facts().profile.name
+        && subject.injected_bugs == run.facts().injected_bugs
+        && config == run.facts().config
 }

@@ -4,10 +4,10 @@
 
 use crate::diagram::map::row_card_areas;
 use crate::model::{NodeId, UiText};
-use crate::tui::lab::context::{Context, record_click, record_pane};
+use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::TableRows;
-use crate::tui::lab::panes::inspector;
-use crate::tui::lab::panes::{Pane, Target};
+use crate::tui::lab::panes::drawing::{record_click, record_pane};
+use crate::tui::lab::panes::{Pane, Target, inspector};
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::node_table::{TableAreas, TableView, bands};

@@ -3,6 +3,7 @@
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliver};
+use crate::tui::lab::panes::verdicts;
 
 /// Opens a failing run, plays on, replays it without the bug, and finally offers the next bug.
 pub fn watch(lab: &Lab) -> ActionResult {
@@ -18,9 +19,14 @@ pub fn watch(lab: &Lab) -> ActionResult {
     if !lab.run.facts().injected_bugs.is_empty() {
         crate::experiments::what_if::check_supported(lab.run.facts().profile, &lab.run.facts().config)?;
     }
-    let can_search = !lab.run.facts().injected_bugs.is_empty() && lab.check_verdicts_apply().is_ok();
+    let can_search =
+        !lab.run.facts().injected_bugs.is_empty() && verdicts::check_applicable(&lab.run).is_ok();
     let reason = if lab.run.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
-    allow_if(can_search || lab.failing_run().is_some(), LabCommand::Watch, reason)
+    allow_if(
+        can_search || lab.verdicts.failing_run(&lab.run, &lab.panes).is_some(),
+        LabCommand::Watch,
+        reason,
+    )
 }
 
 impl Lab {

@@ -14,9 +14,9 @@ use crate::session::{CommandError, OtherRun, Session};
 use crate::sim::history::commands::ScheduledEventStyle;
 use crate::sim::history::{History, MomentId};
 use crate::sim::script::ScriptCommand;
-use crate::tui::lab::Lab;
-use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::{Pane, verdicts};
 use crate::tui::lab::run::trail::story_trail;
+use crate::tui::lab::{Lab, Notice};
 use std::sync::Arc;
 
 /// A run of the user's that is longer than this keeps the usual picture.
@@ -32,14 +32,24 @@ impl Lab {
             self.open_correct_version(story.subject.clone())
         } else if let Some(situation) = self.run.timer_bug_situation() {
             return self.open_beside_correct_run(situation);
-        } else if let Some(finding) = self.failing_run().cloned() {
+        } else if let Some(finding) = self.verdicts.failing_run(&self.run, &self.panes).cloned() {
             self.open_finding(finding)
-        } else if let Some(featured) = self.run.injected_featured_bug().filter(|_| !self.shows_verdicts()) {
+        } else if let Some(featured) =
+            self.run.injected_featured_bug().filter(|_| !verdicts::are_shown(&self.run, &self.panes))
+        {
             self.open_featured(featured)
         } else {
             return self.wait_for_finding();
         };
         self.play_opened(opened);
+    }
+
+    /// Opens the verdicts, whose search has yet to find a failing run.
+    fn wait_for_finding(&mut self) {
+        if !verdicts::are_shown(&self.run, &self.panes) {
+            self.focus(Pane::Algorithm);
+        }
+        self.notice = Some(Notice::Info(self.verdicts.wait_for_finding(&self.run, &self.panes)));
     }
 
     /// Plays the stored story of a bug. Where options change the algorithm, injects the bug and searches instead.
@@ -86,7 +96,7 @@ impl Lab {
         let last_step = self.run.session().history().last_step();
         let is_failure =
             last_step.is_some_and(|step| !step.violations.is_empty() && step.number <= MAX_STEPS);
-        if is_failure && self.check_verdicts_apply().is_ok() {
+        if is_failure && verdicts::check_applicable(&self.run).is_ok() {
             self.add_failing_story(Subject::default());
         }
     }

@@ -3,8 +3,9 @@
 use super::{BugStory, Version};
 use crate::experiments::what_if::wording;
 use crate::model::UiText;
-use crate::tui::lab::context::{Context, record_click};
+use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::drawing::record_click;
 use crate::tui::lab::status;
 use crate::tui::widgets::lanes::{Tag, WholeRunView};
 use crate::tui::widgets::paint::Painter;

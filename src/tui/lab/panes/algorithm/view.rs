@@ -16,9 +16,9 @@
 //! *aside* is the remark at its right: a citation, what the line did, or the name of a bug.
 
 use super::Listing;
-use crate::tui::lab::context::{Context, record_click, record_pane, with_keys};
-use crate::tui::lab::panes::verdicts;
-use crate::tui::lab::panes::{CodeRow, Pane, Target};
+use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::{record_click, record_pane, with_keys};
+use crate::tui::lab::panes::{CodeRow, Pane, Target, verdicts};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::{SIDES, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
@@ -289,7 +289,7 @@ fn marks(theme: Theme) -> Marks {
 /// The verdicts on the injected bugs.
 fn status_lines(cx: Context<'_>, columns: usize) -> Vec<Line<'static>> {
     let mut rows = TextRows::new(columns);
-    verdicts::view::add_rows(cx, &mut rows);
+    verdicts::view::add_rows(&cx.lab.verdicts, cx.for_pane(), &mut rows);
     for text in entries::caveats(cx) {
         rows.paragraph(&text, cx.theme.warn);
     }

@@ -13,8 +13,9 @@
 use crate::explain::inspect::{Inspection, ValueWriter};
 use crate::i18n::MessageCatalog;
 use crate::model::{NodeSet, UiText};
-use crate::tui::lab::context::{Context, draw_scrolled, record_pane};
+use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::drawing::{draw_scrolled, record_pane};
 use crate::tui::widgets::frame::{SIDES, has_frames};
 use crate::tui::widgets::paint::{Painter, TextRows};
 use crate::util::text_layout::width;
@@ -97,7 +98,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     }
 
     let rows = shown.into_iter().map(|line| (None, line)).collect();
-    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx, rows);
+    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx.for_pane(), rows);
     record_pane(painter, area, Pane::Inspector, max_scroll);
 
     // Without a frame, the keys share the row of the title.

@@ -4,10 +4,10 @@
 //! [`SearchResult`] says whether it has found one in which the protocol is unsafe, or one in which it gets stuck. Such
 //! a run is a [`FailingRun`]. While the user *watches* it, it is the lab's own run.
 
-use crate::experiments::what_if::wording;
-use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport};
+use super::{VerdictsPane, are_shown, check_applicable};
+use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport, wording};
 use crate::model::Datum;
-use crate::tui::lab::context::{Context, with_keys};
+use crate::tui::lab::panes::drawing::{PaneContext, with_keys};
 use crate::tui::widgets::paint::TextRows;
 use crate::util::text::join;
 use crate::util::text_layout::{pad, width};
@@ -20,19 +20,19 @@ pub struct Row<'a> {
 }
 
 /// The verdicts, or the error that ended the search. The text of a failure names the run that has it.
-pub fn rows(cx: Context<'_>) -> Vec<Row<'_>> {
+pub fn rows<'a>(pane: &VerdictsPane, cx: PaneContext<'a>) -> Vec<Row<'a>> {
     let catalog = cx.catalog;
-    if !cx.lab.shows_verdicts() {
+    if !are_shown(cx.run, cx.panes) {
         // While a failing run is played, the only verdict is about that run.
-        let Some(story) = cx.lab.run.story().filter(|story| story.is_failing()) else { return Vec::new() };
+        let Some(story) = cx.run.story().filter(|story| story.is_failing()) else { return Vec::new() };
         let Some(finding) = &story.subject.finding else { return Vec::new() };
-        let is_over = cx.lab.run.facts().step >= story.last_step;
+        let is_over = cx.run.facts().step >= story.last_step;
         let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
         let text = failure_text(run, finding, cx);
         return vec![Row { label: None, text, has_failed: true }];
     }
 
-    let verdicts = cx.lab.current_verdicts();
+    let verdicts = pane.current(cx.run, cx.panes);
     if let Some(error) = verdicts.and_then(|verdicts| verdicts.report.error.as_ref()) {
         let label = Some(catalog.get("algorithm.error"));
         return vec![Row { label, text: catalog.format(error), has_failed: true }];
@@ -41,25 +41,38 @@ pub fn rows(cx: Context<'_>) -> Vec<Row<'_>> {
     let unstarted = WhatIfReport::default();
     let report = verdicts.map_or(&unstarted, |verdicts| &verdicts.report);
     let WhatIfReport { safety, progress, .. } = report;
-    let mut rows = vec![verdict_row("what-if.safety", safety, wording::safety_verdict(safety, catalog), cx)];
+    let mut rows =
+        vec![verdict_row("what-if.safety", safety, wording::safety_verdict(safety, catalog), pane, cx)];
     // Once safety has failed, progress is worth a row only if it fails too.
     if safety.finding.is_none() || progress.finding.is_some() {
-        rows.push(verdict_row("what-if.progress", progress, wording::progress_verdict(report, catalog), cx));
+        rows.push(verdict_row(
+            "what-if.progress",
+            progress,
+            wording::progress_verdict(report, catalog),
+            pane,
+            cx,
+        ));
     }
     rows
 }
 
 /// The row for one verdict. `summary` is the text for a search that has ended without a failure.
-fn verdict_row<'a>(label: &'static str, verdict: &SearchResult, summary: String, cx: Context<'a>) -> Row<'a> {
+fn verdict_row<'a>(
+    label: &'static str,
+    verdict: &SearchResult,
+    summary: String,
+    pane: &VerdictsPane,
+    cx: PaneContext<'a>,
+) -> Row<'a> {
     if let Some(finding) = &verdict.finding {
-        let mut violations = cx.lab.run.facts().safety.violations.iter();
+        let mut violations = cx.run.facts().safety.violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
         let run = if fails_here { "algorithm.this-run" } else { "algorithm.another-run" };
         return Row { label: None, text: failure_text(run, finding, cx), has_failed: true };
     }
 
     let is_searching =
-        !verdict.is_final && cx.lab.current_verdicts().is_none_or(|verdicts| verdicts.search.is_some());
+        !verdict.is_final && pane.current(cx.run, cx.panes).is_none_or(|verdicts| verdicts.search.is_some());
     let text = if is_searching {
         cx.catalog.fill("algorithm.searching", &wording::count_arguments(verdict))
     } else {
@@ -69,7 +82,7 @@ fn verdict_row<'a>(label: &'static str, verdict: &SearchResult, summary: String,
 }
 
 /// A failure in plain words. `run` is the catalog key of the words for the run that has it.
-fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> String {
+fn failure_text(run: &'static str, finding: &FailingRun, cx: PaneContext<'_>) -> String {
     let catalog = cx.catalog;
     let run = String::from(catalog.get(run));
     let text = match finding.failure.guarantee() {
@@ -81,7 +94,7 @@ fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> Str
         }
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
     };
-    let has_bug = !cx.lab.run.facts().injected_bugs.is_empty();
+    let has_bug = !cx.run.facts().injected_bugs.is_empty();
     if finding.is_baseline && has_bug {
         catalog.fill("algorithm.baseline", &[("verdict", text.into())])
     } else {
@@ -90,12 +103,12 @@ fn failure_text(run: &'static str, finding: &FailingRun, cx: Context<'_>) -> Str
 }
 
 /// Adds the verdicts, with their labels in a column.
-pub fn add_rows(cx: Context<'_>, lines: &mut TextRows) {
-    let rows = rows(cx);
+pub fn add_rows(pane: &VerdictsPane, cx: PaneContext<'_>, lines: &mut TextRows) {
+    let rows = rows(pane, cx);
     let label_width =
         rows.iter().filter_map(|row| row.label).map(|label| width(label) + 2).max().unwrap_or(0);
     // `g` plays the first failure, so only that row names the key.
-    let mut must_name_key = cx.lab.failing_run().is_some();
+    let mut must_name_key = pane.failing_run(cx.run, cx.panes).is_some();
 
     for row in rows {
         let style = if row.has_failed { cx.theme.bad } else { cx.theme.text };
@@ -112,41 +125,40 @@ pub fn add_rows(cx: Context<'_>, lines: &mut TextRows) {
 }
 
 /// What playing the failing run shows, with its length, if there is one.
-pub fn watch_label(cx: Context<'_>) -> Option<String> {
-    let finding = cx.lab.failing_run()?;
+pub fn watch_label(pane: &VerdictsPane, cx: PaneContext<'_>) -> Option<String> {
+    let finding = pane.failing_run(cx.run, cx.panes)?;
     let is_stuck = finding.failure.guarantee().is_none();
     let key = if is_stuck { "algorithm.watch-stuck" } else { "algorithm.watch-violation" };
     Some(cx.catalog.fill(key, &[("count", finding.events.len().into())]))
 }
 
 /// The pane: the verdicts, the key that plays the run, and what the search covers.
-pub fn pane(cx: Context<'_>, lines: &mut TextRows) {
-    let Context { theme, catalog, lab } = cx;
-    if let Err(reason) = lab.check_verdicts_apply() {
+pub fn add_in_full(pane: &VerdictsPane, cx: PaneContext<'_>, lines: &mut TextRows) {
+    let PaneContext { theme, catalog, .. } = cx;
+    if let Err(reason) = check_applicable(cx.run) {
         return lines.paragraph(&catalog.format(&reason), theme.text);
     }
 
-    add_rows(cx, lines);
-    if let Some(finding) = lab.failing_run() {
+    add_rows(pane, cx, lines);
+    if let Some(finding) = pane.failing_run(cx.run, cx.panes) {
         let values = [("verdict", wording::describe_failure(finding, catalog).into())];
         lines.paragraph(&catalog.fill("algorithm.in-that-run", &values), theme.text);
     }
-    for text in notes(cx) {
+    for text in notes(pane, cx) {
         lines.paragraph(&text, theme.dim);
     }
 }
 
 /// What was and was not tried, and how to ask something else.
-pub fn notes(cx: Context<'_>) -> Vec<String> {
-    let Context { catalog, lab, .. } = cx;
-    let is_unchanged =
-        lab.run.facts().injected_bugs.is_empty() && lab.run.session().setup().program.is_none();
+pub fn notes(pane: &VerdictsPane, cx: PaneContext<'_>) -> Vec<String> {
+    let PaneContext { catalog, run, .. } = cx;
+    let is_unchanged = run.facts().injected_bugs.is_empty() && run.session().setup().program.is_none();
     let mut notes: Vec<String> = Vec::new();
-    if is_unchanged && lab.run.has_bugs() && lab.failing_run().is_none() {
+    if is_unchanged && run.has_bugs() && pane.failing_run(cx.run, cx.panes).is_none() {
         notes.push(catalog.get("algorithm.no-bug-yet").into());
     }
 
-    if let Some(verdicts) = lab.current_verdicts()
+    if let Some(verdicts) = pane.current(cx.run, cx.panes)
         && verdicts.report.error.is_none()
     {
         let report = &verdicts.report;

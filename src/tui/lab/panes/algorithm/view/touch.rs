@@ -44,7 +44,7 @@ fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: Context<'
 
 /// The verdicts, if the open pane shows them, and a button that plays the failing run.
 pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
-    for row in verdicts::view::rows(cx) {
+    for row in verdicts::view::rows(&cx.lab.verdicts, cx.for_pane()) {
         let look = if row.has_failed { Look::Wrong } else { Look::Plain };
         let text = match row.label {
             Some(label) => {
@@ -57,7 +57,10 @@ pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
     }
 
     let commands = [UiCommand::LabCommand(LabCommand::Watch)];
-    panel.add(verdicts::view::watch_label(cx).map(|label| Item::button("watch", &label, commands)));
+    panel.add(
+        verdicts::view::watch_label(&cx.lab.verdicts, cx.for_pane())
+            .map(|label| Item::button("watch", &label, commands)),
+    );
 }
 
 /// A button if a tap does something, and otherwise a text.

@@ -1,0 +1,195 @@
+//! Passes the arrow keys, clicks and the wheel to the panes, and carries out their requests.
+//!
+//! One pane has the *focus*, and receives the arrow keys. Four panes have fixed places: `InFlight` lists the pending
+//! messages and timers, `Explanation` explains the last step, `Nodes` is the table of nodes with their logs, and
+//! `Timeline` is the timeline of the history. Any other is a *side pane*, which opens over them. The [`HitMap`] of the
+//! last frame says how far each pane can be scrolled.
+
+use super::panes::request::PaneRequest;
+use super::panes::timeline::tree;
+use super::panes::{Pane, Target};
+use super::{Lab, Notice};
+use crate::model::{NodeId, UiText};
+use crate::sim::script::ScriptCommand;
+use crate::tui::list::{step_clamped, step_wrapping};
+use crate::tui::widgets::hit_map::HitMap;
+
+/// The number of lines that one notch of the mouse wheel scrolls.
+const NOTCH: isize = 2;
+
+impl Lab {
+    pub(super) fn carry_out(&mut self, requests: impl IntoIterator<Item = PaneRequest>) {
+        for request in requests {
+            match request {
+                PaneRequest::UpdateHint => self.update_hint(),
+                PaneRequest::Watch => self.look_around(Lab::watch),
+            }
+        }
+    }
+
+    /// Focuses a pane and opens it if necessary.
+    pub fn focus(&mut self, pane: Pane) {
+        self.panes.set_focus(pane);
+        self.selection.previews_node = false;
+        self.load_focused_pane();
+    }
+
+    /// Computes what only the focused pane shows.
+    fn load_focused_pane(&mut self) {
+        if self.panes.focus() == Pane::Explanation {
+            self.explanation.add_links(self.run.session().history());
+        }
+    }
+
+    /// Moves the focus to the next or the previous open pane.
+    pub(super) fn move_focus(&mut self, by: isize) {
+        let open = self.panes.open_panes();
+        let index = open.iter().position(|pane| *pane == self.panes.focus()).unwrap_or(0);
+        self.panes.set_focus(open[step_wrapping(index, by, open.len())]);
+
+        self.load_focused_pane();
+        self.describe_focus();
+    }
+
+    /// Describes the focused pane. The table and the timeline have their own descriptions.
+    fn describe_focus(&mut self) {
+        let about = match self.panes.focus() {
+            Pane::InFlight => "pane.about-next",
+            Pane::Explanation => "pane.about-now",
+            _ => return,
+        };
+        self.notice = Some(Notice::Info(UiText::plain(about)));
+    }
+
+    /// Scrolls a pane without focusing it.
+    pub fn wheel(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
+        let before = self.checkpoint();
+        match pane {
+            Pane::Timeline => self.move_through_history(by),
+            // The logs are scrolled from their newest entry backward.
+            Pane::Nodes => self.scroll(pane, -by, hit_map),
+            Pane::Explanation | Pane::Guarantees | Pane::Clients | Pane::Printed => {
+                self.move_selection(pane, by * NOTCH, hit_map);
+            }
+            _ => self.move_selection(pane, by, hit_map),
+        }
+        self.keep_checkpoint(before, false);
+    }
+
+    /// Answers the arrow keys.
+    pub(super) fn move_in_focused_pane(&mut self, by: isize, hit_map: &HitMap) {
+        match self.panes.focus() {
+            _ if self.is_focused_pane_fixed(hit_map) => self.refuse(UiText::plain("notice.all-shown")),
+            Pane::Explanation => self.select_link(by, hit_map),
+            pane => self.move_selection(pane, by, hit_map),
+        }
+    }
+
+    /// Whether the focused pane has nothing to select, and is too short to be scrolled.
+    fn is_focused_pane_fixed(&self, hit_map: &HitMap) -> bool {
+        let pane = self.panes.focus();
+        let has_choice = match pane {
+            Pane::InFlight | Pane::Algorithm | Pane::Nodes => true,
+            Pane::Outlook => self.outlook_rows() > 1,
+            Pane::Explanation => !self.explained().links.is_empty(),
+            Pane::Timeline => self.run.session().history().branches().len() > 1,
+            Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,
+        };
+        !has_choice && hit_map.max_scroll(pane) == 0
+    }
+
+    /// Selects the next or previous item in a pane, or scrolls it.
+    pub fn move_selection(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
+        match pane {
+            Pane::InFlight if self.panes.has_sequence() => self.move_in_sequence(by),
+            Pane::InFlight => self.move_among_events(by),
+            Pane::Algorithm => self.move_in_code(by),
+            Pane::Outlook => self.move_in_outlook(by),
+            Pane::Timeline => {
+                let history = self.run.session().history();
+                if let Some(index) = tree::neighbor(history, by) {
+                    self.switch_to_branch(index);
+                }
+            }
+            Pane::Nodes => self.move_in_table(by, hit_map),
+            Pane::Explanation
+            | Pane::Inspector
+            | Pane::Verdicts
+            | Pane::Guarantees
+            | Pane::Clients
+            | Pane::Printed => {
+                self.scroll(pane, by, hit_map);
+            }
+        }
+    }
+
+    /// Moves through the headings of the node table. The last one is that of the logs, and there the logs scroll.
+    fn move_in_table(&mut self, by: isize, hit_map: &HitMap) {
+        let logs_heading = self.run.cache().overview.table.columns.len();
+        let can_scroll = by > 0 || self.panes.scroll(Pane::Nodes) > 0;
+        if self.panes.heading() == logs_heading && can_scroll {
+            self.scroll(Pane::Nodes, by, hit_map);
+        } else {
+            self.panes.select_heading(step_clamped(self.panes.heading(), by, logs_heading + 1));
+        }
+    }
+
+    /// Scrolls a pane, as far as the last frame has shown to be possible.
+    pub(super) fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
+        let offset = step_clamped(self.panes.scroll(pane), by, hit_map.max_scroll(pane) + 1);
+        self.panes.scroll_to(pane, offset);
+        if pane == Pane::Nodes {
+            self.run.update_overview(offset);
+        }
+    }
+
+    /// Focuses a pane, and selects something in it.
+    pub fn select(&mut self, pane: Pane, target: Option<Target>) {
+        self.focus(pane);
+        let Some(target) = target else { return self.describe_focus() };
+        self.panes.reset_scroll(Pane::Inspector);
+
+        match target {
+            Target::Node(node) => self.select_node(node),
+            // A click may hit a message that was still moving in the picture, but has arrived.
+            Target::Message(_) | Target::Timer(..) if !self.run.pending_events().contains(&target) => {}
+            Target::Message(_) | Target::Timer(..) => {
+                self.select_step(None);
+                self.selection.event = Some(target);
+                self.inspector.follow_message();
+                self.selection.previews_node = false;
+            }
+            Target::Entry(node, index) => {
+                self.selection.node = node;
+                self.explain_entry(node, index);
+            }
+            // A step is selected in the sequence diagram, but in the timeline the run goes there.
+            Target::Moment(moment) if pane == Pane::InFlight => self.select_step(Some(moment)),
+            Target::Moment(moment) => {
+                if moment != self.run.session().history().cursor() {
+                    self.run_command(ScriptCommand::Goto(moment as u64));
+                }
+            }
+            Target::Branch(index) => self.switch_to_branch(index),
+            Target::Related(index) => self.explanation.select(index),
+            Target::Code(row) => self.algorithm.select(row),
+            Target::Prospect(index) => self.searches.outlook.select(index),
+            Target::Heading(index) => self.panes.select_heading(index),
+        }
+    }
+
+    fn select_node(&mut self, node: NodeId) {
+        self.selection.node = node;
+        self.selection.is_node_pinned = true;
+        self.inspector.follow_node(self.run.cache().moment);
+        let earlier_hint = self.hint.take();
+        self.update_hint();
+
+        // The row of the hint usually previews a crash of the node. But if the hint asked the user to select this node,
+        // it now says what to do with it, and must stay visible.
+        let hint_named_node =
+            earlier_hint.as_ref().is_some_and(|hint| hint.arguments.contains(&("node", node.into())));
+        let was_asked_for = hint_named_node && earlier_hint != self.hint;
+        self.selection.previews_node = !was_asked_for && !self.clock.playing;
+    }
+}
