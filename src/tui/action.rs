@@ -5,6 +5,7 @@ use crate::model::{InjectedBug, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
+use crate::tui::lab::panes::algorithm::AlgorithmCommand;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::ThemeName;
@@ -189,7 +190,7 @@ pub enum LabCommand {
     /// Open the form for the logs of a run.
     Logs,
     Form(FormChoice),
-    Code(CodeChoice),
+    Algorithm(AlgorithmCommand),
     /// Copy the selection, or the run.
     Copy,
     /// Save the trail as an SVG file.
@@ -257,17 +258,6 @@ pub enum LinkChoice {
     Group(usize),
     /// Move this node to the other of two groups.
     Side(usize),
-}
-
-/// A choice in the algorithm pane.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CodeChoice {
-    /// Open the pane at a line that a bug can change.
-    NextChangeable,
-    /// Open or fold the handler with this index.
-    Toggle(usize),
-    /// Show or hide the lines that this cluster does not usually run.
-    Extensions,
 }
 
 /// A choice in the log form. Nodes are zero-based indexes.

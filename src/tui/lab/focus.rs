@@ -21,6 +21,8 @@ impl Lab {
     pub(super) fn carry_out(&mut self, requests: impl IntoIterator<Item = PaneRequest>) {
         for request in requests {
             match request {
+                PaneRequest::Focus(pane) => self.focus(pane),
+                PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::UpdateHint => self.update_hint(),
                 PaneRequest::Watch => self.look_around(Lab::watch),
             }
@@ -103,7 +105,7 @@ impl Lab {
         match pane {
             Pane::InFlight if self.panes.has_sequence() => self.move_in_sequence(by),
             Pane::InFlight => self.move_among_events(by),
-            Pane::Algorithm => self.move_in_code(by),
+            Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
             Pane::Outlook => self.move_in_outlook(by),
             Pane::Timeline => {
                 let history = self.run.session().history();

@@ -24,7 +24,7 @@ impl Lab {
             self.notice = Some(self.future_kept_notice(branch));
         }
         if progress.has_moved {
-            self.follow_step_in_code();
+            self.algorithm.follow_step(&self.run);
         }
 
         self.follow_trails();

@@ -7,13 +7,13 @@
 use super::{CachedLayout, LessonScreen, view};
 use crate::model::Event;
 use crate::teaching::lesson::markup::Block;
-use crate::teaching::lesson::runner::TextRows;
-use crate::teaching::lesson::runner::{Page, TaskLayout};
+use crate::teaching::lesson::runner::{Page, TaskLayout, TextRows};
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
-use crate::tui::action::{CodeChoice, LabCommand, UiCommand};
+use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::lab::keys::{LabAction, lesson_actions};
+use crate::tui::lab::panes::algorithm::AlgorithmCommand;
 use crate::tui::widgets::paint::{Painter, to_area};
 use crate::tui::widgets::touch::text::{self, button_label, is_key};
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind};
@@ -182,7 +182,8 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
     actions.push(Item::button("select", &button_label("↓", catalog), command_of(state, "↓")));
     actions.push(Item::button("phase", &button_label("→", catalog), command_of(state, "→")));
     if names_key(items, "tab b") {
-        let commands = [UiCommand::Lab, UiCommand::LabCommand(LabCommand::Code(CodeChoice::NextChangeable))];
+        let commands =
+            [UiCommand::Lab, UiCommand::LabCommand(LabCommand::Algorithm(AlgorithmCommand::NextChangeable))];
         actions.push(Item::button("break", &button_label("tab b", catalog), commands));
     }
     actions.push(rewind_button(state));

@@ -6,9 +6,9 @@
 
 use super::CodeRow;
 use crate::explain::pseudocode::{Line, LineId, Pseudocode, StepTrace};
-use crate::model::{Event, InjectedBug, UiText};
-use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
-use crate::tui::lab::Lab;
+use crate::model::{Event, Facts, InjectedBug, UiText};
+use crate::tui::action::{LabCommand, MenuKind};
+use crate::tui::lab::run::LabRun;
 use std::collections::BTreeMap;
 
 pub(crate) mod keys;
@@ -30,26 +30,36 @@ impl AlgorithmPane {
     pub(crate) fn select(&mut self, row: CodeRow) {
         self.selected = Some(row);
     }
+
+    /// The pseudocode of the protocol, with the lines that the explained step has executed.
+    pub fn listing<'a>(&'a self, run: &'a LabRun) -> Listing<'a> {
+        let profile = run.facts().profile;
+        let config = &run.facts().config;
+        let code = Pseudocode::of(profile);
+        let trace = run.explained_step().map(|step| code.trace(step, profile, config));
+        Listing { pane: self, facts: run.facts(), code, trace: trace.unwrap_or_default() }
+    }
+}
+
+/// What the user can do in the pane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AlgorithmCommand {
+    /// Open the pane at a line that a bug can change.
+    NextChangeable,
+    /// Open or fold the handler with this index.
+    Toggle(usize),
+    /// Show or hide the lines that this cluster does not usually run.
+    Extensions,
 }
 
 /// The pseudocode as it is shown at the current step.
 #[derive(Debug)]
 pub struct Listing<'a> {
-    lab: &'a Lab,
+    pane: &'a AlgorithmPane,
+    facts: &'a Facts,
     pub code: &'static Pseudocode,
     /// The lines that the explained step has executed.
     pub trace: StepTrace,
-}
-
-impl Lab {
-    /// The pseudocode of the protocol, with the lines that the explained step has executed.
-    pub fn listing(&self) -> Listing<'_> {
-        let profile = self.run.facts().profile;
-        let config = &self.run.facts().config;
-        let code = Pseudocode::of(profile);
-        let trace = self.run.explained_step().map(|step| code.trace(step, profile, config));
-        Listing { lab: self, code, trace: trace.unwrap_or_default() }
-    }
 }
 
 impl Listing<'_> {
@@ -74,15 +84,15 @@ impl Listing<'_> {
 
     /// Whether there is a handler or a line that this cluster does not usually run.
     fn has_extensions(&self) -> bool {
-        let profile = self.lab.run.facts().profile;
-        let config = &self.lab.run.facts().config;
+        let profile = self.facts.profile;
+        let config = &self.facts.config;
         self.code.handlers.iter().any(|handler| !handler.is_usual(profile, config))
             || self.code.lines().any(|(_, line)| !line.is_usual(profile, config))
     }
 
     /// The row that the user has selected, or else the handler of the explained step.
     pub fn selected(&self) -> Option<CodeRow> {
-        self.lab.algorithm.selected.or_else(|| self.default_handler().map(CodeRow::Handler))
+        self.pane.selected.or_else(|| self.default_handler().map(CodeRow::Handler))
     }
 
     /// The handler of the explained step, or else one that the step has run, or else the first one that is listed.
@@ -103,7 +113,7 @@ impl Listing<'_> {
 
     /// Whether a handler's lines are listed. Those of the explained step are, and those with an injected bug.
     pub fn is_open(&self, handler: usize) -> bool {
-        match self.lab.algorithm.toggled.get(&handler) {
+        match self.pane.toggled.get(&handler) {
             Some(&is_open) => is_open,
             None => self.trace.includes(handler) || self.has_injected(handler),
         }
@@ -117,7 +127,7 @@ impl Listing<'_> {
     /// The injected bugs that change a line.
     pub fn injected(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
         let line = self.line(id);
-        self.lab.run.facts().injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
+        self.facts.injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
     }
 
     /// Whether an injected bug changes a line of a handler.
@@ -127,8 +137,7 @@ impl Listing<'_> {
 
     /// Whether a handler is listed. An unusual one is left out unless something draws attention to it.
     fn shows_handler(&self, index: usize) -> bool {
-        let facts = self.lab.run.facts();
-        let pane = &self.lab.algorithm;
+        let Listing { pane, facts, .. } = self;
         pane.shows_all
             || self.code.handlers[index].is_usual(facts.profile, &facts.config)
             || self.trace.includes(index)
@@ -138,8 +147,7 @@ impl Listing<'_> {
 
     /// Whether a line is listed when its handler is open.
     fn shows_line(&self, id: LineId) -> bool {
-        let facts = self.lab.run.facts();
-        let pane = &self.lab.algorithm;
+        let Listing { pane, facts, .. } = self;
         pane.shows_all
             || self.line(id).is_usual(facts.profile, &facts.config)
             || self.trace.marks.iter().any(|mark| mark.line == id)
@@ -164,11 +172,11 @@ impl Listing<'_> {
         match row {
             CodeRow::Handler(index) => {
                 let label = if self.is_open(index) { "algorithm.fold" } else { "algorithm.open" };
-                Ok((label, LabCommand::Code(CodeChoice::Toggle(index))))
+                Ok((label, LabCommand::Algorithm(AlgorithmCommand::Toggle(index))))
             }
             CodeRow::Extensions => {
-                let label = if self.lab.algorithm.shows_all { "algorithm.hide" } else { "algorithm.show" };
-                Ok((label, LabCommand::Code(CodeChoice::Extensions)))
+                let label = if self.pane.shows_all { "algorithm.hide" } else { "algorithm.show" };
+                Ok((label, LabCommand::Algorithm(AlgorithmCommand::Extensions)))
             }
             CodeRow::Line(id) => {
                 if let Some(bug) = self.injected(id).next() {
@@ -190,10 +198,6 @@ impl Listing<'_> {
     /// The bugs that can change the selected line.
     pub fn bugs_of_selected_line(&self) -> Vec<&'static InjectedBug> {
         let Some(CodeRow::Line(id)) = self.selected() else { return Vec::new() };
-        self.line(id)
-            .changes
-            .iter()
-            .filter_map(|change| self.lab.run.facts().profile.bug(&change.bug))
-            .collect()
+        self.line(id).changes.iter().filter_map(|change| self.facts.profile.bug(&change.bug)).collect()
     }
 }

@@ -233,6 +233,20 @@ impl Lab {
             self.run_command(if is_wanted { Event::InjectBug(bug) } else { Event::FixBug(bug) }.into());
         }
     }
+
+    /// Injects a bug or undoes it, and shows its line.
+    pub(crate) fn toggle_bug(&mut self, bug: &'static InjectedBug) {
+        let event = if self.run.facts().injected_bugs.contains(&bug) {
+            Event::FixBug(bug)
+        } else {
+            Event::InjectBug(bug)
+        };
+        self.pause();
+        self.run_command(event.into());
+        if !self.has_refused() {
+            self.focus(Pane::Algorithm);
+        }
+    }
 }
 
 /// For a run that has no violation whose causes could be followed.

@@ -83,7 +83,9 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         }
         "view" => asks(app, MenuKind::View),
         "algorithm" => (now.focus == Pane::Algorithm) != (before.focus == Pane::Algorithm),
-        "break" if before.focus == Pane::Algorithm => !lab(app).listing().bugs_of_selected_line().is_empty(),
+        "break" if before.focus == Pane::Algorithm => {
+            !lab(app).algorithm.listing(&lab(app).run).bugs_of_selected_line().is_empty()
+        }
         "break" => asks(app, MenuKind::BreakRule),
         "change-line" => {
             asks(app, MenuKind::LineBugs) || last(app, |event| matches!(event, Event::FixBug(_)))

@@ -7,8 +7,8 @@ use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::explain::pseudocode::Pseudocode;
 use synod::i18n::Language;
-use synod::tui::action::CodeChoice;
 use synod::tui::lab::panes::Pane;
+use synod::tui::lab::panes::algorithm::AlgorithmCommand;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const NORMAL: (u16, u16) = (120, 36);
@@ -90,11 +90,19 @@ fn every_bug_is_found_by_its_name_and_its_line_is_visible_at_every_size() {
 fn pressing_b_again_and_again_reaches_every_bug_once_extensions_are_shown() {
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).thin(4) {
         let mut app = open(profile.name, &[], "a");
-        app.screens.lab_mut().unwrap().choose_in_code(CodeChoice::Extensions);
+        let opened = app.screens.lab_mut().unwrap();
+        opened.algorithm.perform(AlgorithmCommand::Extensions, &opened.run, &opened.panes);
         let mut offered = std::collections::BTreeSet::new();
         for _ in Pseudocode::of(profile).lines().filter(|(_, line)| !line.changes.is_empty()) {
             press(&mut app, "b");
-            offered.extend(lab(&app).listing().bugs_of_selected_line().iter().map(|bug| bug.name));
+            offered.extend(
+                lab(&app)
+                    .algorithm
+                    .listing(&lab(&app).run)
+                    .bugs_of_selected_line()
+                    .iter()
+                    .map(|bug| bug.name),
+            );
         }
         assert_eq!(offered, profile.bugs().map(|bug| bug.name).collect(), "{}", profile.name);
     }
@@ -115,10 +123,10 @@ fn all_of_the_pseudocode_has_an_ascii_form() {
         let mut app = open(entry.profile.name, &[], "a");
         app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
         let lab = app.screens.lab_mut().unwrap();
-        lab.choose_in_code(CodeChoice::Extensions);
+        lab.algorithm.perform(AlgorithmCommand::Extensions, &lab.run, &lab.panes);
         for handler in 0..Pseudocode::of(entry.profile).handlers.len() {
-            if !lab.listing().is_open(handler) {
-                lab.choose_in_code(CodeChoice::Toggle(handler));
+            if !lab.algorithm.listing(&lab.run).is_open(handler) {
+                lab.algorithm.perform(AlgorithmCommand::Toggle(handler), &lab.run, &lab.panes);
             }
         }
         let seen = screen(&mut app, (90, 200));

@@ -18,7 +18,7 @@ const CONDITIONS_OF_GRANTS: [&str; 2] = ["if granted", "if successful"];
 
 /// The lines of the handlers that ran, each with its text and whether it is ticked.
 fn lines(frame: &Frame<'_>) -> Vec<(LineId, String, bool)> {
-    let listing = frame.lab.listing();
+    let listing = frame.lab.algorithm.listing(&frame.lab.run);
     let lines = listing.code.lines().filter(|((handler, _), _)| listing.trace.includes(*handler));
     lines
         .map(|(id, line)| {

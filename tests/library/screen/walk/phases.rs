@@ -22,7 +22,7 @@ fn assert_says(app: &mut App, size: (u16, u16), right: &[&str], wrong: &[&str]) 
 }
 
 fn ticked_lines(app: &App) -> Vec<String> {
-    let listing = lab(app).listing();
+    let listing = lab(app).algorithm.listing(&lab(app).run);
     let ticked =
         listing.code.lines().filter(|(id, _)| listing.trace.marks.iter().any(|mark| mark.line == *id));
     ticked.map(|(_, line)| line.id.clone()).collect()

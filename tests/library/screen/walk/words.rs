@@ -116,7 +116,7 @@ fn leads_with_effect(frame: &Frame<'_>) -> Verdict {
 
 fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
     let outcome = frame.outcome.as_ref()?;
-    let listing = frame.lab.listing();
+    let listing = frame.lab.algorithm.listing(&frame.lab.run);
     let facts = frame.lab.run.facts();
     Some(steps_behind(outcome, frame).iter().any(|raw| {
         let expected = listing.code.trace(&raw.step, facts.profile, &facts.config);
@@ -131,7 +131,8 @@ fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
 
 /// The title that the algorithm pane must have, if it is open and some lines have run.
 fn algorithm_title(frame: &Frame<'_>) -> Option<UiText> {
-    if frame.layout.algorithm.is_empty() || frame.lab.listing().trace.marks.is_empty() {
+    if frame.layout.algorithm.is_empty() || frame.lab.algorithm.listing(&frame.lab.run).trace.marks.is_empty()
+    {
         return None;
     }
     let step = &frame.explained().step;

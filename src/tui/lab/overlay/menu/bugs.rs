@@ -3,9 +3,10 @@
 use super::{DIGITS, MenuItem, item};
 use crate::explain::pseudocode::{Line, Pseudocode};
 use crate::model::{InjectedBug, UiText};
-use crate::tui::action::{CodeChoice, LabCommand, MenuKind};
+use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::panes::CodeRow;
+use crate::tui::lab::panes::algorithm::AlgorithmCommand;
 use crate::tui::lab::story::featured;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.
@@ -25,7 +26,8 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
         last_heading = Some(featured.heading);
     }
 
-    let by_line = item("algorithm.other-line".into(), LabCommand::Code(CodeChoice::NextChangeable));
+    let by_line =
+        item("algorithm.other-line".into(), LabCommand::Algorithm(AlgorithmCommand::NextChangeable));
     let key = DIGITS.get(items.len()).copied().unwrap_or("0");
     let heading = Some("failure.others");
     items.push(MenuItem { key, heading, ..by_line.described("algorithm.other-line-about") });
@@ -52,7 +54,7 @@ pub fn all(lab: &Lab) -> Vec<MenuItem> {
 
 /// The bugs of the selected line. The menu covers that line, so each item quotes it.
 pub fn of_selected_line(lab: &Lab) -> Vec<MenuItem> {
-    let listing = lab.listing();
+    let listing = lab.algorithm.listing(&lab.run);
     let Some(CodeRow::Line(id)) = listing.selected() else { return Vec::new() };
 
     let mut items = Vec::new();

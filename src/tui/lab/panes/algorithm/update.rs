@@ -3,60 +3,46 @@
 //! The pseudocode has a *handler* for each kind of event, which can be folded. A line is *changeable* if one of the
 //! bugs that the user can inject would alter it. A [`LineId`] is the index of a handler with the index of a line in it.
 
-use super::Listing;
+use super::{AlgorithmCommand, AlgorithmPane, Listing};
 use crate::explain::pseudocode::LineId;
-use crate::model::{Event, InjectedBug, UiText};
-use crate::tui::action::CodeChoice;
-use crate::tui::lab::panes::{CodeRow, Pane};
-use crate::tui::lab::{Lab, Notice};
+use crate::model::{Event, InjectedBug};
+use crate::tui::lab::panes::request::PaneRequest;
+use crate::tui::lab::panes::{CodeRow, Pane, Panes};
+use crate::tui::lab::run::LabRun;
 use crate::tui::list::step_wrapping;
 use std::cmp::Reverse;
 
-impl Lab {
-    /// Performs a choice in the algorithm pane.
-    pub fn choose_in_code(&mut self, choice: CodeChoice) {
-        match choice {
-            CodeChoice::NextChangeable => self.select_next_changeable(),
-            CodeChoice::Toggle(handler) => {
-                let is_open = self.listing().is_open(handler);
-                self.algorithm.toggled.insert(handler, !is_open);
-                self.algorithm.selected = Some(CodeRow::Handler(handler));
+impl AlgorithmPane {
+    pub fn perform(&mut self, command: AlgorithmCommand, run: &LabRun, panes: &Panes) -> Vec<PaneRequest> {
+        match command {
+            AlgorithmCommand::NextChangeable => return self.select_next_changeable(run, panes),
+            AlgorithmCommand::Toggle(handler) => {
+                let is_open = self.listing(run).is_open(handler);
+                self.toggled.insert(handler, !is_open);
+                self.selected = Some(CodeRow::Handler(handler));
             }
-            CodeChoice::Extensions => {
-                self.algorithm.shows_all = !self.algorithm.shows_all;
-                self.algorithm.selected = Some(CodeRow::Extensions);
+            AlgorithmCommand::Extensions => {
+                self.shows_all = !self.shows_all;
+                self.selected = Some(CodeRow::Extensions);
             }
         }
-    }
-
-    /// Injects a bug or undoes it, and shows its line.
-    pub(crate) fn toggle_bug(&mut self, bug: &'static InjectedBug) {
-        let event = if self.run.facts().injected_bugs.contains(&bug) {
-            Event::FixBug(bug)
-        } else {
-            Event::InjectBug(bug)
-        };
-        self.pause();
-        self.run_command(event.into());
-        if !self.has_refused() {
-            self.focus(Pane::Algorithm);
-        }
+        Vec::new()
     }
 
     /// Moves the selection by this many rows.
-    pub fn move_in_code(&mut self, by: isize) {
-        let listing = self.listing();
+    pub fn move_selection(&mut self, by: isize, run: &LabRun) {
+        let listing = self.listing(run);
         let rows = listing.rows();
         let index = rows.iter().position(|row| Some(*row) == listing.selected()).unwrap_or(0);
-        self.algorithm.selected = rows.get(step_wrapping(index, by, rows.len())).copied();
+        self.selected = rows.get(step_wrapping(index, by, rows.len())).copied();
     }
 
     /// Opens the pane at a line that can be changed. If one is selected there already, continues to the next.
-    fn select_next_changeable(&mut self) {
-        let listing = self.listing();
+    fn select_next_changeable(&mut self, run: &LabRun, panes: &Panes) -> Vec<PaneRequest> {
+        let listing = self.listing(run);
         let lines = listing.changeable_lines();
-        let is_open = self.panes.side() == Some(Pane::Algorithm);
-        let selected = if is_open { self.algorithm.selected } else { None };
+        let is_open = panes.side() == Some(Pane::Algorithm);
+        let selected = if is_open { self.selected } else { None };
 
         let next = match selected {
             Some(CodeRow::Line(selected)) => lines.iter().copied().find(|id| *id > selected),
@@ -68,42 +54,45 @@ impl Lab {
         };
 
         // After the last line comes the first one again.
-        match next.or(lines.first().copied()) {
-            Some(id) => self.select_line(id),
-            None => self.notice = Some(Notice::Info(UiText::plain("algorithm.no-bugs"))),
-        }
-        self.focus(Pane::Algorithm);
+        let Some(id) = next.or(lines.first().copied()) else {
+            return vec![
+                PaneRequest::Notify("algorithm.no-bugs".into()),
+                PaneRequest::Focus(Pane::Algorithm),
+            ];
+        };
+        self.select_line(id);
+        vec![PaneRequest::Focus(Pane::Algorithm)]
     }
 
     /// Selects a line and opens its handler, in place of those that were opened by hand.
     fn select_line(&mut self, id: LineId) {
-        self.algorithm.selected = Some(CodeRow::Line(id));
+        self.selected = Some(CodeRow::Line(id));
         let (handler, _) = id;
-        self.algorithm.toggled = [(handler, true)].into();
+        self.toggled = [(handler, true)].into();
     }
 
     /// After the run has moved to another step: shows that step, or the line of the bug that it injected or fixed.
-    pub(crate) fn follow_step_in_code(&mut self) {
-        let line = match self.run.explained_step().map(|step| &step.event) {
-            Some(Event::InjectBug(bug) | Event::FixBug(bug)) => self.line_of(bug),
+    pub(crate) fn follow_step(&mut self, run: &LabRun) {
+        let line = match run.explained_step().map(|step| &step.event) {
+            Some(Event::InjectBug(bug) | Event::FixBug(bug)) => self.line_of(bug, run),
             _ => None,
         };
         match line {
             Some(id) => self.select_line(id),
             None => {
-                self.algorithm.selected = None;
-                self.algorithm.toggled.clear();
+                self.selected = None;
+                self.toggled.clear();
             }
         }
     }
 
     /// The line that shows a bug: the selected one if the bug changes it, or else the first that this cluster usually
     /// runs, or else the first of all.
-    fn line_of(&self, bug: &InjectedBug) -> Option<LineId> {
-        let lines = self.listing().code.lines().filter(|(_, line)| line.change(bug.name).is_some());
+    fn line_of(&self, bug: &InjectedBug, run: &LabRun) -> Option<LineId> {
+        let lines = self.listing(run).code.lines().filter(|(_, line)| line.change(bug.name).is_some());
         let (best, _) = lines.min_by_key(|(id, line)| {
-            let is_selected = self.algorithm.selected == Some(CodeRow::Line(*id));
-            let is_usual = line.is_usual(self.run.facts().profile, &self.run.facts().config);
+            let is_selected = self.selected == Some(CodeRow::Line(*id));
+            let is_usual = line.is_usual(run.facts().profile, &run.facts().config);
             (Reverse(is_selected), Reverse(is_usual))
         })?;
         Some(best)

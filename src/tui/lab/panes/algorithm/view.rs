@@ -15,10 +15,10 @@
 //! A *handler* is the code for one kind of event, and can be folded. An [`Entry`] is one line of it as text, and its
 //! *aside* is the remark at its right: a citation, what the line did, or the name of a bug.
 
-use super::Listing;
-use crate::tui::lab::context::Context;
-use crate::tui::lab::panes::drawing::{record_click, record_pane, with_keys};
-use crate::tui::lab::panes::{CodeRow, Pane, Target, verdicts};
+use super::{AlgorithmPane, Listing};
+use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane, with_keys};
+use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
+use crate::tui::lab::panes::{CodeRow, Pane, Target};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::{SIDES, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
@@ -44,8 +44,14 @@ const ASIDE_GAP: usize = 2;
 const INDENT: &str = "  ";
 
 /// Draws the pane: the title, the pseudocode scrolled to the selection, and the lines below it.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let listing = cx.lab.listing();
+pub fn draw(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    pane: &AlgorithmPane,
+    verdicts: &VerdictsPane,
+    cx: PaneContext<'_>,
+) {
+    let listing = pane.listing(cx.run);
     let theme = cx.theme;
     let step = entries::step_label(&listing, cx).map_or_default(|step| format!(" {step} "));
     let title_room = usize::from(title_row(area, painter.buffer.area).width).saturating_sub(width(&step) + 1);
@@ -56,7 +62,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let height = usize::from(inner.height);
     painter.put(area, (inner.right().saturating_sub(width(&step) as u16), area.y), &step, theme.accent);
 
-    let bottom = bottom_lines(&listing, cx, columns, height);
+    let bottom = bottom_lines(&listing, verdicts, cx, columns, height);
     let room = height - bottom.len();
     painter.lines(below(inner, room as u16), &bottom);
 
@@ -65,15 +71,15 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 }
 
 /// Draws only the pseudocode, for a screen that has room for it while the keys act on the cluster.
-pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let listing = cx.lab.listing();
+pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, pane: &AlgorithmPane, cx: PaneContext<'_>) {
+    let listing = pane.listing(cx.run);
     let step = entries::step_label(&listing, cx);
     let inner = painter.pane(area, &cx.theme.spell_arrows(&entries::title(&listing, cx)), step.as_slice());
     draw_code(painter, inner.inner(SIDES), &listing, cx);
 }
 
 /// Draws the lines around the selection. Returns how many others there are.
-fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: Context<'_>) -> usize {
+fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: PaneContext<'_>) -> usize {
     let room = usize::from(area.height);
     let rows = code_lines(listing, cx, area.width.into());
     let first = first_visible(&rows, listing, room);
@@ -87,8 +93,14 @@ fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: C
 }
 
 /// The lines below the pseudocode in a pane of this height: the verdicts, the legend if there is room, and the keys.
-fn bottom_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize, height: usize) -> Vec<Line<'static>> {
-    let mut lines = status_lines(cx, columns);
+fn bottom_lines(
+    listing: &Listing<'_>,
+    verdicts: &VerdictsPane,
+    cx: PaneContext<'_>,
+    columns: usize,
+    height: usize,
+) -> Vec<Line<'static>> {
+    let mut lines = status_lines(verdicts, cx, columns);
     let rows_without_legend = lines.len() + 1;
     if height > AMPLE_CODE_ROWS + rows_without_legend {
         lines.push(legend(listing, cx, columns));
@@ -100,11 +112,16 @@ fn bottom_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize, height: 
 }
 
 /// The title, the visible rows and what is shown below them, for a screen reader.
-pub fn screen_reader_lines(cx: Context<'_>, columns: usize) -> Vec<String> {
-    let listing = cx.lab.listing();
+pub fn screen_reader_lines(
+    pane: &AlgorithmPane,
+    verdicts: &VerdictsPane,
+    cx: PaneContext<'_>,
+    columns: usize,
+) -> Vec<String> {
+    let listing = pane.listing(cx.run);
     let mut lines = vec![title_line(&listing, cx, columns)];
     lines.extend(code_lines(&listing, cx, columns).into_iter().map(|(_, line)| line));
-    lines.extend(status_lines(cx, columns));
+    lines.extend(status_lines(verdicts, cx, columns));
     lines.push(legend(&listing, cx, columns));
     lines.push(key_line(&listing, cx, columns));
 
@@ -113,7 +130,7 @@ pub fn screen_reader_lines(cx: Context<'_>, columns: usize) -> Vec<String> {
 }
 
 /// The title with the explained step at its right, as one line of text.
-fn title_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'static> {
+fn title_line(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     let step = entries::step_label(listing, cx).unwrap_or_default();
     let room = columns.saturating_sub(width(&step) + EDGE);
     let title = cut(
@@ -151,8 +168,8 @@ fn range_of(rows: &[(CodeRow, Line<'_>)], matches: impl Fn(CodeRow) -> bool) -> 
 }
 
 /// The pseudocode, wrapped. Each line comes with the row that a click on it selects.
-fn code_lines(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Vec<(CodeRow, Line<'static>)> {
-    let selected = if cx.lab.panes.focus() == Pane::Algorithm { listing.selected() } else { None };
+fn code_lines(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Vec<(CodeRow, Line<'static>)> {
+    let selected = if cx.panes.focus() == Pane::Algorithm { listing.selected() } else { None };
     let mut lines = Vec::new();
     for row in listing.rows() {
         for entry in entries::of(row, listing, cx) {
@@ -287,9 +304,9 @@ fn marks(theme: Theme) -> Marks {
 }
 
 /// The verdicts on the injected bugs.
-fn status_lines(cx: Context<'_>, columns: usize) -> Vec<Line<'static>> {
+fn status_lines(verdicts: &VerdictsPane, cx: PaneContext<'_>, columns: usize) -> Vec<Line<'static>> {
     let mut rows = TextRows::new(columns);
-    verdicts::view::add_rows(&cx.lab.verdicts, cx.for_pane(), &mut rows);
+    verdicts::view::add_rows(verdicts, cx, &mut rows);
     for text in entries::caveats(cx) {
         rows.paragraph(&text, cx.theme.warn);
     }
@@ -297,30 +314,30 @@ fn status_lines(cx: Context<'_>, columns: usize) -> Vec<Line<'static>> {
 }
 
 /// The marks that the pane may show now, each with its meaning.
-fn legend_items(listing: &Listing<'_>, cx: Context<'_>) -> Vec<String> {
+fn legend_items(listing: &Listing<'_>, cx: PaneContext<'_>) -> Vec<String> {
     let marks = marks(cx.theme);
     let mut items = vec![(marks.ran, "algorithm.legend-ran")];
     if !listing.trace.bugs.is_empty() {
         items.push((marks.bug_acted, "algorithm.legend-acted"));
     }
-    if cx.lab.run.facts().profile.bugs().next().is_some() {
+    if cx.run.facts().profile.bugs().next().is_some() {
         items.push((marks.changeable, "algorithm.legend-changeable"));
     }
     items.iter().map(|(mark, key)| format!("{mark} {}", cx.catalog.get(key))).collect()
 }
 
-fn legend(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'static> {
+fn legend(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     Line::styled(join_fitting(legend_items(listing, cx), columns), cx.theme.dim)
 }
 
 /// The keys of the pane, the most important first.
-fn key_line(listing: &Listing<'_>, cx: Context<'_>, columns: usize) -> Line<'static> {
+fn key_line(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     let mut keys = Vec::new();
     if let Ok((label, _)) = listing.selected_action() {
         keys.push(("enter", label));
     }
     keys.push(("↑↓", "algorithm.select"));
-    if cx.lab.run.has_bugs() {
+    if cx.run.has_bugs() {
         keys.extend([("/", "keys.find-bug"), ("b", "algorithm.next-changeable")]);
     }
 

@@ -8,7 +8,7 @@ use crate::tui::lab::panes::Pane;
 
 /// Follows the selected link of an explanation.
 pub fn follow_link(lab: &Lab) -> ActionResult {
-    require_focus(lab, Pane::Explanation)?;
+    require_focus(&lab.panes, Pane::Explanation)?;
     allow_if(lab.explanation.selected.is_some(), LabCommand::FollowLink, "notice.here")
 }
 

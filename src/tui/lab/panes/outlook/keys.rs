@@ -16,8 +16,12 @@ pub fn play_found(lab: &Lab) -> ActionResult {
         return watch(lab);
     }
 
-    require_focus(lab, Pane::Outlook)?;
-    allow_if(has_run_to_outcome(lab), unless_in_mission(lab, LabCommand::PlayProspect)?, "notice.no-prospect")
+    require_focus(&lab.panes, Pane::Outlook)?;
+    allow_if(
+        has_run_to_outcome(lab),
+        unless_in_mission(&lab.run, LabCommand::PlayProspect)?,
+        "notice.no-prospect",
+    )
 }
 
 /// Whether the bounded search or the exact outlook knows a run that leads to the selected outcome.

@@ -6,9 +6,9 @@
 
 use crate::explain::pseudocode::{Change, Line, LineId, Mark};
 use crate::model::{Datum, Event, labels};
-use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::CodeRow;
 use crate::tui::lab::panes::algorithm::Listing;
+use crate::tui::lab::panes::drawing::PaneContext;
 
 /// What a row is in the diff between the paper and the injected bugs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,12 +43,12 @@ pub struct Entry {
 }
 
 /// The entries that show a row of the listing.
-pub fn of(row: CodeRow, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
+pub fn of(row: CodeRow, listing: &Listing<'_>, cx: PaneContext<'_>) -> Vec<Entry> {
     match row {
         CodeRow::Handler(index) => vec![handler(index, listing, cx)],
         CodeRow::Line(id) => line(id, listing, cx),
         CodeRow::Extensions => {
-            let shows_all = cx.lab.algorithm.shows_all;
+            let shows_all = listing.pane.shows_all;
             let key = if shows_all { "algorithm.hide-extensions" } else { "algorithm.show-extensions" };
             vec![Entry {
                 text: format!("{} {}", cx.theme.glyphs.more, cx.catalog.get(key)),
@@ -59,12 +59,12 @@ pub fn of(row: CodeRow, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
 }
 
 /// The heading of a handler. If it has just handled a message, it also names the sender.
-fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+fn handler(index: usize, listing: &Listing<'_>, cx: PaneContext<'_>) -> Entry {
     let handler = &listing.code.handlers[index];
     let catalog = cx.catalog;
     let mut text = catalog.get(&listing.code.handler_key(handler)).to_string();
     if listing.trace.handler == Some(index)
-        && let Some(step) = cx.lab.run.explained_step()
+        && let Some(step) = cx.run.explained_step()
         && let (Event::Deliver(_), Some(message)) = (&step.event, step.message.as_deref())
     {
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
@@ -76,8 +76,8 @@ fn handler(index: usize, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
 }
 
 /// The option that a row needs, if it is off.
-fn option_hint(option: &str, cx: Context<'_>) -> Option<String> {
-    let facts = cx.lab.run.facts();
+fn option_hint(option: &str, cx: PaneContext<'_>) -> Option<String> {
+    let facts = cx.run.facts();
     if crate::explain::pseudocode::is_set(option, facts.profile, &facts.config) {
         return None;
     }
@@ -85,7 +85,7 @@ fn option_hint(option: &str, cx: Context<'_>) -> Option<String> {
 }
 
 /// A line of the paper, followed by the lines that injected bugs put in its place or after it.
-fn line(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
+fn line(id: LineId, listing: &Listing<'_>, cx: PaneContext<'_>) -> Vec<Entry> {
     let line = listing.line(id);
     let changes: Vec<&Change> = listing.injected(id).filter_map(|bug| line.change(bug.name)).collect();
     let removal = changes.iter().copied().find(|change| change.removes);
@@ -98,7 +98,7 @@ fn line(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> Vec<Entry> {
 }
 
 /// A line as the paper has it. `removal` is the change of an injected bug that removes or replaces it.
-fn paper_line(id: LineId, removal: Option<&Change>, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+fn paper_line(id: LineId, removal: Option<&Change>, listing: &Listing<'_>, cx: PaneContext<'_>) -> Entry {
     let line = listing.line(id);
     let text = cx.catalog.get(&listing.code.line_key(line)).into();
     let plain = Entry { text, depth: depth(line), ..Entry::default() };
@@ -125,7 +125,7 @@ fn paper_line(id: LineId, removal: Option<&Change>, listing: &Listing<'_>, cx: C
 }
 
 /// The line that a bug puts in the place of a line of the paper, or after it.
-fn added_line(id: LineId, change: &Change, listing: &Listing<'_>, cx: Context<'_>) -> Entry {
+fn added_line(id: LineId, change: &Change, listing: &Listing<'_>, cx: PaneContext<'_>) -> Entry {
     let line = listing.line(id);
     let effect = if has_acted(change, id, listing) {
         Effect::BugActed
@@ -161,7 +161,7 @@ fn has_acted(change: &Change, (handler, _): LineId, listing: &Listing<'_>) -> bo
 }
 
 /// What a line did in the explained step, in a few words. If it ran several times, the first and the last.
-fn note(id: LineId, listing: &Listing<'_>, cx: Context<'_>) -> String {
+fn note(id: LineId, listing: &Listing<'_>, cx: PaneContext<'_>) -> String {
     let key = listing.code.note_key(listing.line(id));
     if !cx.catalog.has(&key) {
         return String::new();
@@ -184,27 +184,27 @@ fn fills_every_placeholder(template: &str, values: &[(&str, Datum)]) -> bool {
 }
 
 /// The values of a mark. If it is about a range of the node's log, also the commands that are there now.
-fn with_commands(mark: &Mark, cx: Context<'_>) -> Vec<(&'static str, Datum)> {
+fn with_commands(mark: &Mark, cx: PaneContext<'_>) -> Vec<(&'static str, Datum)> {
     let commands = commands_in_range(mark, cx).map(|commands| ("commands", commands));
     mark.values.iter().cloned().chain(commands).collect()
 }
 
 /// The commands in a mark's range, such as `3` or `3–5`, in the log of the node that took the explained step.
-fn commands_in_range(mark: &Mark, cx: Context<'_>) -> Option<Datum> {
+fn commands_in_range(mark: &Mark, cx: PaneContext<'_>) -> Option<Datum> {
     let &(_, Datum::Range(first, last)) = mark.values.iter().find(|(name, _)| *name == "range")? else {
         return None;
     };
 
-    let (_, node) = cx.lab.run.explained_step()?.before_and_after.as_ref()?;
+    let (_, node) = cx.run.explained_step()?.before_and_after.as_ref()?;
     let entries = node.log()?.slice(first.checked_sub(1)?, last);
     Some(labels::list_entries(&entries, &|entry| labels::short_value(entry, &node.names)).into())
 }
 
 /// Warnings about injected bugs that do more in this run than the diff shows.
-pub fn caveats(cx: Context<'_>) -> Vec<String> {
-    let format = cx.lab.run.facts().config.format;
+pub fn caveats(cx: PaneContext<'_>) -> Vec<String> {
+    let format = cx.run.facts().config.format;
     let mut caveats = Vec::new();
-    for bug in &cx.lab.run.facts().injected_bugs {
+    for bug in &cx.run.facts().injected_bugs {
         if format.widens_bug(bug.name) {
             let values = [("format", format.number().into()), ("name", String::from(bug.name).into())];
             caveats.push(cx.catalog.fill("algorithm.old-format", &values));
@@ -214,8 +214,8 @@ pub fn caveats(cx: Context<'_>) -> Vec<String> {
 }
 
 /// The node and the number of the explained step, if it ran any of the pseudocode.
-pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
-    let step = cx.lab.run.explained_step()?;
+pub fn step_label(listing: &Listing<'_>, cx: PaneContext<'_>) -> Option<String> {
+    let step = cx.run.explained_step()?;
     let is_shown = (0..listing.code.handlers.len()).any(|index| listing.trace.includes(index));
     if !is_shown {
         return None;
@@ -225,7 +225,7 @@ pub fn step_label(listing: &Listing<'_>, cx: Context<'_>) -> Option<String> {
 }
 
 /// The name of the protocol and of its paper.
-pub fn title(listing: &Listing<'_>, cx: Context<'_>) -> String {
+pub fn title(listing: &Listing<'_>, cx: PaneContext<'_>) -> String {
     let key = listing.code.title_key();
     cx.catalog.get(if listing.code.handlers.is_empty() { "algorithm.no-pseudocode" } else { &key }).into()
 }

@@ -3,19 +3,19 @@
 use super::entries::{self, Diff, Effect, Entry};
 use super::legend_items;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::context::Context;
-use crate::tui::lab::panes::algorithm::Listing;
-use crate::tui::lab::panes::verdicts;
+use crate::tui::lab::panes::algorithm::{AlgorithmPane, Listing};
+use crate::tui::lab::panes::drawing::PaneContext;
+use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
 use crate::tui::lab::panes::{CodeRow, Pane, Target};
 use crate::tui::widgets::touch::{Item, Look, Panel};
 
 /// Adds the title, the verdicts, the pseudocode and its legend.
-pub fn add_to(panel: &mut Panel, cx: Context<'_>) {
-    let listing = cx.lab.listing();
+pub fn add_to(panel: &mut Panel, pane: &AlgorithmPane, verdicts: &VerdictsPane, cx: PaneContext<'_>) {
+    let listing = pane.listing(cx.run);
     let aside = entries::step_label(&listing, cx).unwrap_or_default();
     panel.add([Item { aside, ..Item::text(Look::Heading, entries::title(&listing, cx)) }]);
 
-    add_verdicts(panel, cx);
+    add_verdicts(panel, verdicts, cx);
     panel.add(entries::caveats(cx).into_iter().map(|text| Item::text(Look::Warning, text)));
 
     for row in listing.rows() {
@@ -25,7 +25,7 @@ pub fn add_to(panel: &mut Panel, cx: Context<'_>) {
 }
 
 /// Adds the entries of a row. A tap on any of them selects the row and runs its action.
-fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: Context<'_>) {
+fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: PaneContext<'_>) {
     let handlers = &listing.code.handlers;
     let row_name = match row {
         CodeRow::Handler(index) => format!("handler-{}", handlers[index].id),
@@ -43,8 +43,8 @@ fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: Context<'
 }
 
 /// The verdicts, if the open pane shows them, and a button that plays the failing run.
-pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
-    for row in verdicts::view::rows(&cx.lab.verdicts, cx.for_pane()) {
+pub fn add_verdicts(panel: &mut Panel, verdicts: &VerdictsPane, cx: PaneContext<'_>) {
+    for row in verdicts::view::rows(verdicts, cx) {
         let look = if row.has_failed { Look::Wrong } else { Look::Plain };
         let text = match row.label {
             Some(label) => {
@@ -57,10 +57,7 @@ pub fn add_verdicts(panel: &mut Panel, cx: Context<'_>) {
     }
 
     let commands = [UiCommand::LabCommand(LabCommand::Watch)];
-    panel.add(
-        verdicts::view::watch_label(&cx.lab.verdicts, cx.for_pane())
-            .map(|label| Item::button("watch", &label, commands)),
-    );
+    panel.add(verdicts::view::watch_label(verdicts, cx).map(|label| Item::button("watch", &label, commands)));
 }
 
 /// A button if a tap does something, and otherwise a text.
