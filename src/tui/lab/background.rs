@@ -1,7 +1,6 @@
 //! The lab's background work: a long command and the searches, which get their turns between frames.
 
 use super::Lab;
-use super::panes::outlook::OutlookPane;
 use super::search::SearchTask;
 use super::show::PendingView;
 use super::work_status::WorkStatus;
@@ -19,7 +18,6 @@ const SLICE: Duration = Duration::from_millis(20);
 #[derive(Debug, Default)]
 pub(super) struct Searches {
     pub condition: Option<SearchTask>,
-    pub outlook: OutlookPane,
 
     pub view: Option<PendingView>,
 }
@@ -52,7 +50,7 @@ impl Lab {
             poll = status;
         }
         if poll == WorkStatus::Idle {
-            poll = self.poll_outlook();
+            poll = self.outlook.poll(&self.run, &self.panes);
         }
         poll
     }
@@ -60,7 +58,9 @@ impl Lab {
     /// Whether any background search has to be polled.
     pub fn is_searching(&self) -> bool {
         let seeks_condition = self.search_task().and_then(SearchTask::running_time).is_some();
-        seeks_condition || self.needs_outlook() || self.verdicts.needs_poll(&self.run, &self.panes)
+        seeks_condition
+            || self.outlook.needs_poll(&self.run, &self.panes)
+            || self.verdicts.needs_poll(&self.run, &self.panes)
     }
 
     /// Whether the search for a condition or for the verdicts is running, and has kept the user waiting.

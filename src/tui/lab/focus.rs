@@ -23,6 +23,9 @@ impl Lab {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
+                PaneRequest::Refuse(why) => self.refuse(why),
+                PaneRequest::PlayInBranch { start, commands } => self.play_in_new_branch(start, &commands),
+                PaneRequest::PlayInNewRun { setup, commands } => self.play_in_new_run(setup, &commands),
                 PaneRequest::UpdateHint => self.update_hint(),
                 PaneRequest::Watch => self.look_around(Lab::watch),
             }
@@ -92,7 +95,7 @@ impl Lab {
         let pane = self.panes.focus();
         let has_choice = match pane {
             Pane::InFlight | Pane::Algorithm | Pane::Nodes => true,
-            Pane::Outlook => self.outlook_rows() > 1,
+            Pane::Outlook => self.outlook.row_count(&self.run) > 1,
             Pane::Explanation => !self.explained().links.is_empty(),
             Pane::Timeline => self.run.session().history().branches().len() > 1,
             Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,
@@ -106,7 +109,7 @@ impl Lab {
             Pane::InFlight if self.panes.has_sequence() => self.move_in_sequence(by),
             Pane::InFlight => self.move_among_events(by),
             Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
-            Pane::Outlook => self.move_in_outlook(by),
+            Pane::Outlook => self.outlook.move_selection(by, &self.run),
             Pane::Timeline => {
                 let history = self.run.session().history();
                 if let Some(index) = tree::neighbor(history, by) {
@@ -175,7 +178,7 @@ impl Lab {
             Target::Branch(index) => self.switch_to_branch(index),
             Target::Related(index) => self.explanation.select(index),
             Target::Code(row) => self.algorithm.select(row),
-            Target::Prospect(index) => self.searches.outlook.select(index),
+            Target::Prospect(index) => self.outlook.select(index),
             Target::Heading(index) => self.panes.select_heading(index),
         }
     }

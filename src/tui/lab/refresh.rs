@@ -64,7 +64,7 @@ impl Lab {
     fn reset_for_new_run(&mut self) {
         self.searches.condition = None;
         self.selection.event = None;
-        self.searches.outlook = Default::default();
+        self.outlook = Default::default();
         self.sequence = Default::default();
         self.algorithm = Default::default();
 

@@ -5,13 +5,13 @@
 
 use crate::search::Outlook;
 use crate::search::exact::{ExactOutlook, ItemVerdict, NoExactOutlook};
+use crate::search::outlook::OutcomeStatus;
 use crate::session::outlook::verdicts;
 use crate::sim::history::MomentId;
-use crate::tui::lab::Lab;
+use crate::tui::lab::run::LabRun;
 use crate::tui::list::step_wrapping;
 use crate::util::background::Background;
 
-pub(crate) mod keys;
 pub(crate) mod update;
 pub(crate) mod view;
 
@@ -30,6 +30,60 @@ impl OutlookPane {
     pub(crate) fn select(&mut self, row: usize) {
         self.selected = row;
     }
+
+    /// The bounded search for all outcomes, if it belongs to the current step.
+    pub fn cached_outlook(&self, run: &LabRun) -> Option<&CachedOutlook> {
+        self.cached.as_ref().filter(|cached| cached.origin == run.origin())
+    }
+
+    /// What that search has found so far.
+    pub fn outlook(&self, run: &LabRun) -> Option<&Outlook> {
+        self.cached_outlook(run).map(|cached| &cached.outlook)
+    }
+
+    /// The exact outlook of this step, or why there is none. `None` until it has been computed.
+    pub fn exact_outlook(&self, run: &LabRun) -> Option<&Result<ExactOutlook, NoExactOutlook>> {
+        let (origin, outlook) = self.exact.as_ref()?;
+        if *origin == run.origin() { Some(outlook) } else { None }
+    }
+
+    /// The number of rows that can be selected in the outlook pane.
+    pub fn row_count(&self, run: &LabRun) -> usize {
+        match self.exact_outlook(run) {
+            Some(Ok(exact)) => verdicts::listed_verdicts(exact).len(),
+            _ => self.outlook(run).map_or(0, |outlook| outlook.prospects.len()),
+        }
+    }
+
+    /// The index of the selected row, or `None` while the pane has no rows.
+    pub fn selected_row(&self, run: &LabRun) -> Option<usize> {
+        let last_row = self.row_count(run).checked_sub(1)?;
+        Some(self.selected.min(last_row))
+    }
+
+    /// The exact outlook, if there is one, and its finding in the selected row.
+    pub fn selected_outcome(&self, run: &LabRun) -> Option<(&ExactOutlook, &ItemVerdict)> {
+        let exact = self.exact_outlook(run)?.as_ref().ok()?;
+        let finding = verdicts::listed_verdicts(exact).get(self.selected_row(run)?)?;
+        Some((exact, finding))
+    }
+
+    /// Moves the selection by this many rows.
+    pub(crate) fn move_selection(&mut self, by: isize, run: &LabRun) {
+        let row = step_wrapping(self.selected, by, self.row_count(run));
+        self.select(row);
+    }
+
+    /// Whether the bounded search or the exact outlook knows a run that leads to the selected outcome.
+    pub(crate) fn has_run_to_outcome(&self, run: &LabRun) -> bool {
+        if let Some(index) = self.selected_row(run)
+            && let Some(outlook) = self.outlook(run)
+            && matches!(outlook.statuses[index], OutcomeStatus::Reachable(_))
+        {
+            return true;
+        }
+        self.selected_outcome(run).is_some_and(|(_, finding)| finding.has_run())
+    }
 }
 
 /// The results so far of a bounded search for all outcomes.
@@ -41,49 +95,4 @@ pub struct CachedOutlook {
     is_over: bool,
     /// The search. Dropping it stops it.
     search: Background<Outlook>,
-}
-
-impl Lab {
-    /// The bounded search for all outcomes, if it belongs to the current step.
-    pub fn cached_outlook(&self) -> Option<&CachedOutlook> {
-        self.searches.outlook.cached.as_ref().filter(|cached| cached.origin == self.run.origin())
-    }
-
-    /// What that search has found so far.
-    pub fn outlook(&self) -> Option<&Outlook> {
-        self.cached_outlook().map(|cached| &cached.outlook)
-    }
-
-    /// The exact outlook of this step, or why there is none. `None` until it has been computed.
-    pub fn exact_outlook(&self) -> Option<&Result<ExactOutlook, NoExactOutlook>> {
-        let (origin, outlook) = self.searches.outlook.exact.as_ref()?;
-        if *origin == self.run.origin() { Some(outlook) } else { None }
-    }
-
-    /// The number of rows that can be selected in the outlook pane.
-    pub fn outlook_rows(&self) -> usize {
-        match self.exact_outlook() {
-            Some(Ok(exact)) => verdicts::listed_verdicts(exact).len(),
-            _ => self.outlook().map_or(0, |outlook| outlook.prospects.len()),
-        }
-    }
-
-    /// The index of the selected row, or `None` while the pane has no rows.
-    pub fn selected_outlook_row(&self) -> Option<usize> {
-        let last_row = self.outlook_rows().checked_sub(1)?;
-        Some(self.searches.outlook.selected.min(last_row))
-    }
-
-    /// The exact outlook, if there is one, and its finding in the selected row.
-    pub fn selected_outcome(&self) -> Option<(&ExactOutlook, &ItemVerdict)> {
-        let exact = self.exact_outlook()?.as_ref().ok()?;
-        let finding = verdicts::listed_verdicts(exact).get(self.selected_outlook_row()?)?;
-        Some((exact, finding))
-    }
-
-    /// Moves the selection by this many rows.
-    pub(crate) fn move_in_outlook(&mut self, by: isize) {
-        let row = step_wrapping(self.searches.outlook.selected, by, self.outlook_rows());
-        self.searches.outlook.select(row);
-    }
 }

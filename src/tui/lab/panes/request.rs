@@ -2,6 +2,8 @@
 
 use super::Pane;
 use crate::model::UiText;
+use crate::sim::history::MomentId;
+use crate::sim::script::ScriptCommand;
 
 /// A pane changes only its own state and, if it lists the pending events, the selection among them. For anything else
 /// it returns requests, which the lab carries out in their order.
@@ -12,6 +14,12 @@ pub enum PaneRequest {
     Focus(Pane),
     /// Show this notice.
     Notify(UiText),
+    /// Say why something is impossible.
+    Refuse(UiText),
+    /// Record commands in a new branch from this step, so that the user can step through them.
+    PlayInBranch { start: MomentId, commands: Vec<ScriptCommand> },
+    /// The same in a new run, which the commands of `setup` begin and bring to the current state.
+    PlayInNewRun { setup: Vec<ScriptCommand>, commands: Vec<ScriptCommand> },
     /// The pane has news that the hint may have to name.
     UpdateHint,
     /// Play the failing run that the verdicts have found.

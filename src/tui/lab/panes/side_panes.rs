@@ -17,7 +17,7 @@ use ratatui::text::Line;
 pub fn rows(columns: u16, pane: Pane, cx: Context<'_>) -> Vec<TextRow> {
     let mut rows = TextRows::new(columns.into());
     match pane {
-        Pane::Outlook => add_outlook(cx, &mut rows),
+        Pane::Outlook => add_outlook(&cx.lab.outlook, cx.for_pane(), &mut rows),
         Pane::Verdicts => verdicts::view::add_in_full(&cx.lab.verdicts, cx.for_pane(), &mut rows),
         Pane::Clients => clients::table(cx, &mut rows),
         Pane::Guarantees => add_guarantees(cx, &mut rows),

@@ -335,7 +335,7 @@ fn the_pane_is_computed_while_it_is_open_and_thrown_away_when_the_state_changes(
     let seen = screen(&mut app, WIDE);
     assert!(["X", "Y"].iter().all(|value| seen.contains(&format!("{value}: possible"))), "{seen}");
     press(&mut app, "space");
-    assert!(lab(&app).exact_outlook().is_none() && app.wake_in().is_some());
+    assert!(lab(&app).outlook.exact_outlook(&lab(&app).run).is_none() && app.wake_in().is_some());
     press(&mut app, "u");
     until_quiet(&mut app);
     // Closing the pane stops the search.

@@ -1,28 +1,29 @@
 //! The text of the outlook.
 
+use super::OutlookPane;
 use crate::search::exact::ExactOutlook;
 use crate::session::outlook::{describe_coverage, describe_outcome, summary, verdicts, why_not_exact};
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::paint::TextRows;
 use ratatui::text::Line;
 
 /// The selected row of the outlook, while the pane has the focus.
-fn selected_row(cx: Context<'_>) -> Option<usize> {
-    if cx.lab.panes.focus() == Pane::Outlook { cx.lab.selected_outlook_row() } else { None }
+fn selected_row(pane: &OutlookPane, cx: PaneContext<'_>) -> Option<usize> {
+    if cx.panes.focus() == Pane::Outlook { pane.selected_row(cx.run) } else { None }
 }
 
 /// The outcomes, a sentence each; then a summary, and how much was searched.
-pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
-    let Context { theme, catalog, .. } = cx;
-    let why_inexact = match cx.lab.exact_outlook() {
-        Some(Ok(exact)) => return add_exact_outlook(cx, exact, rows),
+pub(crate) fn add_outlook(pane: &OutlookPane, cx: PaneContext<'_>, rows: &mut TextRows) {
+    let PaneContext { theme, catalog, .. } = cx;
+    let why_inexact = match pane.exact_outlook(cx.run) {
+        Some(Ok(exact)) => return add_exact_outlook(pane, cx, exact, rows),
         Some(Err(reason)) => why_not_exact(*reason),
         None => None,
     };
-    let Some(outlook) = cx.lab.outlook() else { return rows.push(Line::from(theme.glyphs.more)) };
+    let Some(outlook) = pane.outlook(cx.run) else { return rows.push(Line::from(theme.glyphs.more)) };
 
-    let selected = selected_row(cx);
+    let selected = selected_row(pane, cx);
     for index in 0..outlook.prospects.len() {
         rows.target = Some(Target::Prospect(index));
         let style = if selected == Some(index) { theme.highlight } else { theme.text };
@@ -42,9 +43,9 @@ pub(crate) fn add_outlook(cx: Context<'_>, rows: &mut TextRows) {
 }
 
 /// The verdict of each entry or value, with the reason below it.
-fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows) {
-    let Context { theme, catalog, .. } = cx;
-    let selected = selected_row(cx);
+fn add_exact_outlook(pane: &OutlookPane, cx: PaneContext<'_>, exact: &ExactOutlook, rows: &mut TextRows) {
+    let PaneContext { theme, catalog, .. } = cx;
+    let selected = selected_row(pane, cx);
     if let Some(text) = verdicts::omitted_prefix_row(exact) {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
@@ -59,7 +60,7 @@ fn add_exact_outlook(cx: Context<'_>, exact: &ExactOutlook, rows: &mut TextRows)
     rows.target = None;
 
     rows.paragraph(&catalog.format(&verdicts::footnote(exact)), theme.dim);
-    if let Some(text) = cx.lab.run.facts().why_no_majority() {
+    if let Some(text) = cx.run.facts().why_no_majority() {
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
 }
