@@ -1,8 +1,7 @@
 //! The lab's background work: a long command and the searches, which get their turns between frames.
 
 use super::Lab;
-use super::search::SearchTask;
-use super::show::PendingView;
+use super::panes::search::SearchTask;
 use super::work_status::WorkStatus;
 use crate::util::background::LONG_SEARCH_SECONDS;
 use std::time::Duration;
@@ -14,20 +13,12 @@ const SEARCH_POLL: Duration = Duration::from_millis(20);
 /// How long a command runs at a time, and so the longest that a key has to wait.
 const SLICE: Duration = Duration::from_millis(20);
 
-/// The searches, each with its results so far.
-#[derive(Debug, Default)]
-pub(super) struct Searches {
-    pub condition: Option<SearchTask>,
-
-    pub view: Option<PendingView>,
-}
-
 impl Lab {
     /// The time until the next slice of a command or the next poll of a search.
     pub fn next_poll_in(&self) -> Option<Duration> {
         if self.is_running() {
             Some(SLICE_PAUSE)
-        } else if self.is_searching() || self.is_solver_running() || self.searches.view.is_some() {
+        } else if self.is_searching() || self.is_solver_running() || self.pending_view.is_some() {
             Some(SEARCH_POLL)
         } else {
             None
@@ -42,7 +33,7 @@ impl Lab {
 
         let mut poll = self.poll_view();
         if poll == WorkStatus::Idle {
-            poll = self.poll_search(elapsed);
+            poll = self.search.as_mut().map_or(WorkStatus::Idle, |task| task.poll(elapsed));
         }
         if poll == WorkStatus::Idle {
             let (status, requests) = self.verdicts.poll(elapsed, &self.run, &self.panes);
@@ -57,7 +48,7 @@ impl Lab {
 
     /// Whether any background search has to be polled.
     pub fn is_searching(&self) -> bool {
-        let seeks_condition = self.search_task().and_then(SearchTask::running_time).is_some();
+        let seeks_condition = self.search.as_ref().and_then(SearchTask::running_time).is_some();
         seeks_condition
             || self.outlook.needs_poll(&self.run, &self.panes)
             || self.verdicts.needs_poll(&self.run, &self.panes)
@@ -66,7 +57,7 @@ impl Lab {
     /// Whether the search for a condition or for the verdicts is running, and has kept the user waiting.
     pub(crate) fn has_long_search(&self) -> bool {
         let is_long = |elapsed: Duration| elapsed.as_secs() >= LONG_SEARCH_SECONDS;
-        self.search_task().and_then(SearchTask::running_time).is_some_and(is_long)
+        self.search.as_ref().and_then(SearchTask::running_time).is_some_and(is_long)
             || self.verdicts.running_time().is_some_and(is_long)
     }
 }

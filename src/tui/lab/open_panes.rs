@@ -47,8 +47,8 @@ impl Lab {
     /// Closes the innermost open thing: a search, playback, the sequence diagram, a comparison, a pane, the inspector or
     /// the timeline. Returns false if the lab itself is to be closed.
     fn close_innermost(&mut self) -> bool {
-        if self.searches.condition.is_some() {
-            self.searches.condition = None;
+        if self.search.is_some() {
+            self.search = None;
         } else if self.clock.playing {
             self.pause();
         } else if self.is_sequence_focused() {
@@ -103,7 +103,7 @@ impl Lab {
 
     /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
     pub fn has_open_pane(&self) -> bool {
-        self.searches.condition.is_some()
+        self.search.is_some()
             || self.panes.side().is_some()
             || self.panes.focus() != Pane::InFlight
             || self.shows_comparison()

@@ -13,6 +13,7 @@ pub mod inspector;
 pub(crate) mod outlook;
 pub(crate) mod pages;
 pub mod request;
+pub mod search;
 pub mod sequence;
 pub(crate) mod side_panes;
 pub mod timeline;

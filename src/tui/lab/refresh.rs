@@ -62,7 +62,7 @@ impl Lab {
 
     /// Resets the selection and the results of the previous run.
     fn reset_for_new_run(&mut self) {
-        self.searches.condition = None;
+        self.search = None;
         self.selection.event = None;
         self.outlook = Default::default();
         self.sequence = Default::default();

@@ -32,7 +32,7 @@ impl fmt::Debug for PendingView {
 impl Lab {
     /// Prints the view that a typed line asks for, or starts its search.
     pub(super) fn show_view(&mut self, view: Option<&LocatedText>, line: &str, catalog: &MessageCatalog) {
-        self.searches.view = None;
+        self.pending_view = None;
         let Some(search) = view.and_then(|view| self.run.session().start_view(view, catalog)) else {
             return self.print(self.run.session().show(view, catalog));
         };
@@ -43,20 +43,20 @@ impl Lab {
                 self.pause();
                 self.notice = Some(about_line("show.searching", line));
                 let (language, origin) = (catalog.language, self.run.origin());
-                self.searches.view = Some(PendingView { line: line.into(), language, origin, search });
+                self.pending_view = Some(PendingView { line: line.into(), language, origin, search });
             }
         }
     }
 
     /// Prints the pending view if its search has ended. It is dropped if the lab has moved to another step.
     pub(super) fn poll_view(&mut self) -> WorkStatus {
-        let Some(view) = self.searches.view.take() else { return WorkStatus::Idle };
+        let Some(view) = self.pending_view.take() else { return WorkStatus::Idle };
         if view.origin != self.run.origin() {
             return WorkStatus::Finished;
         }
 
         let (Some(result), _) = view.search.poll() else {
-            self.searches.view = Some(view);
+            self.pending_view = Some(view);
             return WorkStatus::Running;
         };
         self.print(result.map(|print| print(&self.catalog(view.language))));
@@ -65,7 +65,7 @@ impl Lab {
 
     /// Stops the search for a view. Returns false if there is none.
     pub(super) fn stop_view(&mut self) -> bool {
-        let Some(view) = self.searches.view.take() else { return false };
+        let Some(view) = self.pending_view.take() else { return false };
         self.notice = Some(about_line("show.search-stopped", &view.line));
         true
     }

@@ -9,6 +9,7 @@ use crate::tui::app::{State, lab_host};
 use crate::tui::lab::Notice;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::overlay::prompt::Typed;
+use crate::tui::lab::panes::search::SearchTask;
 use crate::tui::lab::panes::{Pane, verdicts};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 
@@ -52,14 +53,16 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
         }
         state.screens.close_overlay();
     } else if uses_verdicts {
-        lab.close_search();
+        lab.search = None;
         lab.notice = None;
         lab.focus(Pane::Verdicts);
         state.screens.close_overlay();
     } else if prompt.is_search() {
-        if let Err(error) = lab.start_search(text) {
-            return prompt.show_error(error);
+        match SearchTask::start(text, &lab.run) {
+            Ok(task) => lab.search = Some(task),
+            Err(error) => return prompt.show_error(error),
         }
+        lab.notice = None;
         state.screens.close_overlay();
     } else {
         let redirection = prompt.redirection().filter(|_| lab.has_just_selected_node());

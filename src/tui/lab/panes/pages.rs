@@ -28,7 +28,7 @@ fn history_pages(lab: &Lab) -> impl Iterator<Item = &'static str> + use<> {
 /// The other pages of the open view that this run allows, from the next one.
 fn other_pages(lab: &Lab) -> Vec<Page> {
     // A search or the output of `show` covers the view.
-    if lab.searches.condition.is_some() || matches!(lab.notice, Some(Notice::Text(_))) {
+    if lab.search.is_some() || matches!(lab.notice, Some(Notice::Text(_))) {
         return Vec::new();
     }
 

@@ -43,7 +43,7 @@ impl Lab {
 
         self.follow_trails();
         if self.run.compared_run().is_some() {
-            self.close_search();
+            self.search = None;
             self.panes.show_sequence(false);
             self.panes.show_inspector(false);
             self.focus(Pane::InFlight);
@@ -61,7 +61,7 @@ impl Lab {
     /// Whether the picture shows two runs. A view of the user's run takes their place until it is closed.
     pub(crate) fn shows_comparison(&self) -> bool {
         self.run.compared_run().is_some()
-            && self.searches.condition.is_none()
+            && self.search.is_none()
             && self.panes.side().is_none()
             && matches!(self.panes.focus(), Pane::InFlight | Pane::Timeline)
             && !self.panes.has_sequence()

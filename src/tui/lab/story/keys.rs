@@ -32,9 +32,8 @@ pub fn watch(lab: &Lab) -> ActionResult {
 impl Lab {
     /// Whether `enter` does what `g` does. It gives way to a selected message, and to a pane that has a use for it.
     pub(crate) fn watches_on_enter(&self) -> bool {
-        let has_other_use = self.selection.event.is_some()
-            || self.searches.condition.is_some()
-            || reason_not_to_deliver(self).is_some();
+        let has_other_use =
+            self.selection.event.is_some() || self.search.is_some() || reason_not_to_deliver(self).is_some();
         self.is_for_watching() && self.run.is_watching() && !has_other_use
     }
 }

@@ -89,7 +89,7 @@ impl Crawler {
             }
 
             press_without_frames(&mut app, "enter");
-            let has_started = lab(&app).search_task().is_some() || lab(&app).panes.side().is_some();
+            let has_started = lab(&app).search.is_some() || lab(&app).panes.side().is_some();
             assert!(has_started && app.screens.overlay().is_none(), "{name}\n{}", narrow_screen(&mut app));
             play_on(&mut app, &name);
             searches.push(name);

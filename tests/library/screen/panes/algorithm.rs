@@ -176,7 +176,7 @@ fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
         lab(&app).run.facts().safety.violations.iter().any(|violation| violation.guarantee == "agreement")
     );
     press(&mut app, "`/violated|length > 0` enter");
-    assert!(lab(&app).search_task().is_some());
+    assert!(lab(&app).search.is_some());
 }
 
 #[test]

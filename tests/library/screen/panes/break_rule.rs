@@ -410,7 +410,7 @@ fn a_run_of_what_if_opens_under_the_guarantee_that_its_report_names() {
 fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     let mut app =
         home_lab("raft", "N [number of nodes] [3 nodes] b 1 `/'one_vote_per_term' in violated` enter");
-    while !lab(&app).search_task().unwrap().has_found() {
+    while !lab(&app).search.as_ref().unwrap().has_found() {
         assert!(app.wake_in().is_some());
         app.tick(Duration::ZERO);
     }

@@ -33,7 +33,7 @@ fn a_search_is_chosen_and_its_result_is_played_event_by_event() {
         (history.branch().name.as_str(), history.cursor(), history.future_moments().len()),
         ("search", 0, 6)
     );
-    assert!(lab(&app).search_task().is_none());
+    assert!(lab(&app).search.is_none());
     press(&mut app, "space*6");
     assert_eq!(lab(&app).run.facts().leaders().count(), 2, "the usual key goes on, one event at a time");
     assert_eq!(lab(&app).run.session().history().branches().len(), 2);
@@ -77,15 +77,15 @@ fn keys_work_during_a_search_and_esc_ends_it() {
     press(&mut app, "?");
     let states = |app: &mut App| {
         app.tick(Duration::from_millis(1));
-        let report = lab(app).search_task().unwrap().report();
+        let report = lab(app).search.as_ref().unwrap().report();
         (report.progress.depth, report.progress.states)
     };
     let before = states(&mut app);
     assert!((0..100).any(|_| states(&mut app) != before), "the search goes on below the help");
     press(&mut app, "esc");
-    assert!(lab(&app).search_task().is_some());
+    assert!(lab(&app).search.is_some());
     press(&mut app, "esc");
-    assert!(lab(&app).search_task().is_none() && app.wake_in().is_none_or(|wake| wake.as_millis() > 10));
+    assert!(lab(&app).search.is_none() && app.wake_in().is_none_or(|wake| wake.as_millis() > 10));
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn an_unsuccessful_search_is_reported_with_its_bounds() {
         assert!(seen.contains(part), "{part} is not in\n{seen}");
     }
     press(&mut app, "enter");
-    assert!(lab(&app).search_task().is_some(), "there is nothing to play: enter is the usual key");
+    assert!(lab(&app).search.is_some(), "there is nothing to play: enter is the usual key");
     press(&mut app, "`/chosen|length > 1 --states 10` enter");
     let seen = found(&mut app);
     assert!(seen.contains("(--states)"), "{seen}");
@@ -145,7 +145,7 @@ fn an_invalid_search_is_explained_in_place() {
         let seen = screen(&mut app, NORMAL);
         assert!(seen.contains(said) && seen.contains(nearest), "{text}:\n{seen}");
         assert!(seen.contains(&format!("/{text}")), "it can be put right: {seen}");
-        assert!(lab(&app).search_task().is_none());
+        assert!(lab(&app).search.is_none());
         press(&mut app, "esc");
         assert!(app.screens.overlay().is_none());
     }

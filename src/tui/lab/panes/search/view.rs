@@ -2,14 +2,14 @@
 
 use super::SearchTask;
 use crate::session::describe;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::paint::{TextRows, widest};
 use crate::util::text_layout::{cut, pad};
 use ratatui::text::Line;
 
 /// The progress or the result of a search. The last line names the keys.
-pub fn search_lines(cx: Context<'_>, task: &SearchTask, columns: usize) -> Vec<Line<'static>> {
-    let Context { theme, catalog, .. } = cx;
+pub fn search_lines(cx: PaneContext<'_>, task: &SearchTask, columns: usize) -> Vec<Line<'static>> {
+    let PaneContext { theme, catalog, .. } = cx;
     let mut rows = TextRows::new(columns);
     add_search_state(cx, task, &mut rows);
     if task.expects_no_result && !task.has_found() {
@@ -28,8 +28,8 @@ pub fn search_lines(cx: Context<'_>, task: &SearchTask, columns: usize) -> Vec<L
 }
 
 /// Says whether a search has failed, is still running, has timed out, has found nothing, or has found a run.
-fn add_search_state(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
-    let Context { theme, catalog, .. } = cx;
+fn add_search_state(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows) {
+    let PaneContext { theme, catalog, .. } = cx;
     let report = &task.report;
     let seconds = format!("{:.1}", task.elapsed.as_secs_f64());
     let progress =
@@ -59,7 +59,7 @@ fn add_search_state(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
 }
 
 /// Adds the numbered commands of the run that a search found, as many in a row as fit.
-fn add_found_run(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
+fn add_found_run(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows) {
     let numbered = task.report.commands.iter().enumerate();
     let commands: Vec<String> =
         numbered.map(|(index, line)| format!("{:>3} {}", index + 1, cx.catalog.names().show(line))).collect();
@@ -73,6 +73,6 @@ fn add_found_run(cx: Context<'_>, task: &SearchTask, rows: &mut TextRows) {
     }
 }
 
-pub fn search_title(cx: Context<'_>, task: &SearchTask) -> String {
+pub fn search_title(cx: PaneContext<'_>, task: &SearchTask) -> String {
     cx.catalog.fill("finder.title", &[("what", task.text.clone().into())])
 }

@@ -1,17 +1,15 @@
-//! The search for a state in which a condition holds that the user has typed.
-//!
-//! Its result is a list of script commands, which is played in a new branch of the history so that the user can step
-//! through it.
+//! The pane that searches for a state in which a condition holds that the user has typed.
 
-use super::Lab;
-use super::work_status::WorkStatus;
+use super::request::PaneRequest;
 use crate::model::Diagnostic;
 use crate::search::{self, Search, SearchReport};
 use crate::sim::history::MomentId;
+use crate::tui::lab::run::LabRun;
+use crate::tui::lab::work_status::WorkStatus;
 use crate::util::background::Background;
 use std::time::Duration;
 
-pub(super) mod view;
+pub(crate) mod view;
 
 /// A search for a condition is stopped after this time.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(30);
@@ -37,68 +35,52 @@ impl SearchTask {
     }
 
     /// How long the search has been running, unless it has ended.
-    pub(super) fn running_time(&self) -> Option<Duration> {
+    pub(crate) fn running_time(&self) -> Option<Duration> {
         self.search.as_ref().map(|_| self.elapsed)
     }
 
     pub fn has_found(&self) -> bool {
         !self.report.commands.is_empty()
     }
-}
-
-impl Lab {
-    /// The search, while its pane is open.
-    pub fn search_task(&self) -> Option<&SearchTask> {
-        self.searches.condition.as_ref()
-    }
-
-    pub(crate) fn close_search(&mut self) {
-        self.searches.condition = None;
-    }
-
-    /// Closes the search, and plays the run that it has found.
-    pub(super) fn play_found(&mut self) {
-        if let Some(task) = self.searches.condition.take() {
-            self.play_in_new_branch(task.moment, &task.report.commands);
-        }
-    }
 
     /// Starts to search from the current step for a state in which a typed condition holds.
-    pub fn start_search(&mut self, text: &str) -> Result<(), Diagnostic> {
-        if self.run.mode.mission().is_some() {
+    pub fn start(text: &str, run: &LabRun) -> Result<SearchTask, Diagnostic> {
+        if run.mode.mission().is_some() {
             return Err(Diagnostic::from_key("mission.off"));
         }
 
-        let cluster = self.run.session().cluster();
+        let cluster = run.session().cluster();
         let question = search::parse(text, cluster)?;
         let search = Search::begin(cluster, &question, search::processors())?;
         let condition = String::from(question.goal.as_deref().unwrap_or(text).trim());
 
-        self.searches.condition = Some(SearchTask {
+        Ok(SearchTask {
             expects_no_result: search::is_futile(cluster, &condition),
             text: condition,
-            moment: self.run.session().history().cursor(),
+            moment: run.session().history().cursor(),
             elapsed: Duration::ZERO,
             report: search.report(),
             search: Some(search.in_background()),
-        });
-        self.notice = None;
-        Ok(())
+        })
     }
 
     /// Collects the progress of the search for a condition, and stops it once its time is up.
-    pub(super) fn poll_search(&mut self, elapsed: Duration) -> WorkStatus {
-        let Some(task) = &mut self.searches.condition else { return WorkStatus::Idle };
-        let Some(search) = &task.search else { return WorkStatus::Idle };
+    pub(crate) fn poll(&mut self, elapsed: Duration) -> WorkStatus {
+        let Some(search) = &self.search else { return WorkStatus::Idle };
 
         let (report, is_over) = search.poll();
-        task.report = report;
-        task.elapsed += elapsed;
+        self.report = report;
+        self.elapsed += elapsed;
 
-        if is_over || task.elapsed > SEARCH_TIMEOUT {
-            task.search = None;
+        if is_over || self.elapsed > SEARCH_TIMEOUT {
+            self.search = None;
             return WorkStatus::Finished;
         }
         WorkStatus::Running
+    }
+
+    /// Ends the search, and plays the run that it has found.
+    pub(crate) fn play(self) -> PaneRequest {
+        PaneRequest::PlayInBranch { start: self.moment, commands: self.report.commands }
     }
 }
