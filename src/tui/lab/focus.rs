@@ -161,7 +161,7 @@ impl Lab {
             Target::Message(_) | Target::Timer(..) => {
                 self.select_step(None);
                 self.selection.event = Some(target);
-                self.inspector.follow_message();
+                self.selection.node_selected_at = None;
                 self.selection.previews_node = false;
             }
             Target::Entry(node, index) => {
@@ -186,7 +186,7 @@ impl Lab {
     fn select_node(&mut self, node: NodeId) {
         self.selection.node = node;
         self.selection.is_node_pinned = true;
-        self.inspector.follow_node(self.run.cache().moment);
+        self.selection.node_selected_at = Some(self.run.cache().moment);
         let earlier_hint = self.hint.take();
         self.update_hint();
 

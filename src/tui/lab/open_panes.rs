@@ -1,7 +1,7 @@
 //! Opens and closes the panes. They share the screen, so opening one may close another.
 
 use super::outcome::Closed;
-use super::panes::Pane;
+use super::panes::{Pane, Target};
 use super::{Lab, Notice};
 
 impl Lab {
@@ -107,5 +107,27 @@ impl Lab {
             || self.panes.side().is_some()
             || self.panes.focus() != Pane::InFlight
             || self.shows_comparison()
+    }
+
+    /// Opens or closes the inspector. If another pane has taken its place, that closes instead.
+    fn toggle_inspector(&mut self) {
+        self.panes.show_inspector(!self.panes.is_inspecting());
+        self.panes.show_sequence(false);
+        self.select_step(None);
+        self.focus(Pane::InFlight);
+
+        // A node that was selected many steps ago is of less interest than the message that is due now.
+        self.selection.node_selected_at =
+            self.selection.is_node_of_interest(&self.run).then_some(self.run.cache().moment);
+        self.panes.reset_scroll(Pane::Inspector);
+
+        // If a timer is next, the mark moves to the message that is inspected.
+        let inspected = self.selection.inspected(&self.run);
+        if self.panes.has_inspector()
+            && matches!(inspected, Target::Message(_))
+            && self.selection.current_event(&self.run) != Some(inspected)
+        {
+            self.selection.event = Some(inspected);
+        }
     }
 }

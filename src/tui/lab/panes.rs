@@ -279,4 +279,12 @@ impl Panes {
         }
         panes
     }
+
+    /// Whether the user has opened the inspector, and no other pane has taken its place.
+    pub(crate) fn is_inspecting(&self) -> bool {
+        self.has_inspector()
+            && self.side().is_none()
+            && self.focus() != Pane::Explanation
+            && !self.has_sequence()
+    }
 }

@@ -39,7 +39,7 @@ pub fn open_from_lesson(state: &mut State) {
         lab.selection.is_node_pinned = is_turn;
     }
     if screen.is_question() {
-        lab.hide_answers();
+        lab.inspector.hide_answers();
     }
     lab.hint = None;
     state.screens.open(Screen::Lab(Box::new(lab)));

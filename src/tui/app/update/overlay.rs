@@ -65,7 +65,7 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
         lab.notice = None;
         state.screens.close_overlay();
     } else {
-        let redirection = prompt.redirection().filter(|_| lab.has_just_selected_node());
+        let redirection = prompt.redirection().filter(|_| lab.selection.has_just_selected_node(&lab.run));
         lab.notice = None;
         lab.run_script(text, &lab.catalog(state.language));
         if let Some(text) = redirection.filter(|_| !lab.has_refused()) {

@@ -122,7 +122,7 @@ impl Prompt {
             is_selected_up: lab.selection.is_node_up(&lab.run),
             // The goals of a mission depend on which node is asked.
             prefers_selected: lab.run.mode.mission().is_some()
-                && lab.has_just_selected_node()
+                && lab.selection.has_just_selected_node(&lab.run)
                 && lab.selection.is_node_up(&lab.run),
             rejection: lab.selection.rejection_key(&lab.run),
         };

@@ -2,7 +2,7 @@
 //! triggers it.
 
 use super::{Pane, Target};
-use crate::model::{AnyInFlight, UiText};
+use crate::model::UiText;
 use crate::tui::lab::Lab;
 use crate::tui::list::step_wrapping;
 use std::collections::BTreeSet;
@@ -10,46 +10,9 @@ use std::collections::BTreeSet;
 pub(crate) mod view;
 
 impl Lab {
-    /// The selected event, or by default the next one; `None` if nothing is pending.
-    pub fn current_event(&self) -> Option<Target> {
-        self.selection
-            .event
-            .or_else(|| self.run.upcoming_event())
-            .or_else(|| self.run.first_arriving())
-            .or_else(|| self.run.pending_events().first().copied())
-    }
-
-    /// The messages around the selected one, the later ones first; empty if the user has selected none.
-    pub fn adjacent_messages(&self) -> Vec<Target> {
-        let Some(selected) = self.selection.event else { return Vec::new() };
-        let mut messages = self.run.events_by_row();
-        messages.retain(|target| matches!(target, Target::Message(_)));
-        let Some(index) = messages.iter().position(|target| *target == selected) else { return Vec::new() };
-
-        let later = messages[index + 1..].iter();
-        let earlier = messages[..index].iter().rev();
-        later.chain(earlier).copied().collect()
-    }
-
-    /// The selected message. If a timer is selected, the first message that can arrive.
-    pub fn selected_message(&self) -> Option<&AnyInFlight> {
-        if let Some(Target::Message(id)) = self.current_event()
-            && let Some(flight) = self.run.in_flight(id)
-        {
-            return Some(flight);
-        }
-
-        // The messages that can arrive come first in this list.
-        self.run.pending_events().into_iter().find_map(|target| match target {
-            Target::Message(id) => self.run.in_flight(id),
-            _ => None,
-        })
-    }
-
     pub(crate) fn move_among_events(&mut self, by: isize) {
         // From a node, the inspector first returns to the message that is marked.
-        let was_on_node = self.inspector.follows_node();
-        self.inspector.follow_message();
+        let was_on_node = self.selection.node_selected_at.take().is_some();
         let by = if was_on_node && self.panes.has_inspector() { 0 } else { by };
         self.panes.reset_scroll(Pane::Inspector);
 
@@ -58,7 +21,7 @@ impl Lab {
         let mut pending = self.run.events_by_row();
         pending.retain(|target| if let Target::Message(id) = target { listed.insert(*id) } else { true });
 
-        let current = self.current_event();
+        let current = self.selection.current_event(&self.run);
         let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
         let next = pending.get(step_wrapping(index, by, pending.len())).copied();
         if by != 0 && next == self.selection.event {

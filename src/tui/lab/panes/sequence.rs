@@ -155,7 +155,7 @@ impl Lab {
     pub(crate) fn move_in_sequence(&mut self, by: isize) {
         let rows = self.row_count();
         let pending = self.run.events_by_row();
-        let current = self.current_event();
+        let current = self.selection.current_event(&self.run);
         let position = match self.selected_step().and_then(|step| self.row_of(step)) {
             Some(row) => row,
             None => rows + pending.iter().position(|target| Some(*target) == current).unwrap_or(0),

@@ -110,7 +110,7 @@ pub(crate) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
             || (is_ascii && painter.keys_if_fitting(cell, cx.catalog.get("lab.in-flight-keys-short")));
     }
     if let Some(row) = drawn.next {
-        record_click(painter, row, Pane::InFlight, lab.current_event());
+        record_click(painter, row, Pane::InFlight, lab.selection.current_event(&lab.run));
     }
     record_clicks(painter, drawn);
 }
@@ -125,7 +125,7 @@ pub(crate) fn scene<'a>(diagram: &'a Diagram, table: &'a NodeTable, lab: Option<
     });
     let lab = lab.filter(|lab| !lab.selection.is_hidden);
     // A highlight that jumps with every event would distract from the motion.
-    let selected_message = match lab.and_then(Lab::current_event) {
+    let selected_message = match lab.and_then(|lab| lab.selection.current_event(&lab.run)) {
         Some(Target::Message(MessageId(number))) if motion.is_none() => Some(number),
         _ => None,
     };

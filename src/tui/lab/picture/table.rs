@@ -7,7 +7,7 @@ use crate::model::{NodeId, UiText};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::TableRows;
 use crate::tui::lab::panes::drawing::{record_click, record_pane};
-use crate::tui::lab::panes::{Pane, Target, inspector};
+use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::node_table::{TableAreas, TableView, bands};
@@ -116,7 +116,8 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Con
     let view = TableView {
         next_mark_key: &next_mark.key,
         columns: (!has_focus).then_some(&columns[..]),
-        nodes: (lab.is_inspecting() && !has_all_rows).then(|| inspector::view::nodes(cx)),
+        nodes: (lab.panes.is_inspecting() && !has_all_rows)
+            .then(|| lab.inspector.inspection(&lab.run, &lab.selection).nodes()),
         selected: marks_selection.then_some(lab.selection.node),
         heading: has_focus.then_some(lab.panes.heading()),
         ends_at_focus: lab.panes.scroll(Pane::Nodes) > 0,

@@ -92,7 +92,7 @@ impl Lab {
     fn relevance(&self, round: &TrackedRound) -> Relevance {
         let is_selected = round.owner == Some(self.selection.node);
         Relevance {
-            is_asked_for: is_selected && self.has_just_selected_node(),
+            is_asked_for: is_selected && self.selection.has_just_selected_node(&self.run),
             owns_message: self.run.explained_message().is_some_and(|message| belongs_to(message, round)),
             has_just_passed: round.has_just_passed_phase(),
             is_running: round.state == RoundState::Running,

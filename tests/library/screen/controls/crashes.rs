@@ -43,7 +43,7 @@ fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
     for victim in ["2", "3", "4", "5"].thin(4) {
         let mut app = home_lab("raft", &format!("→ {victim} k"));
         for _ in 0..6 {
-            let selected = lab(&app).selected_message().unwrap().clone();
+            let selected = lab(&app).selection.message(&lab(&app).run).unwrap().clone();
             assert!(lab(&app).run.arrives(&selected));
             press(&mut app, "space");
             assert_eq!(last_event(&app), Event::Deliver(selected.message.id()));

@@ -128,7 +128,7 @@ fn selecting_a_node_previews_its_crash() {
 fn space_performs_the_selected_event() {
     let mut app = led(&["request n1 x"]);
     press(&mut app, "↓ ↓");
-    let id = lab(&app).selected_message().unwrap().message.id();
+    let id = lab(&app).selection.message(&lab(&app).run).unwrap().message.id();
     press(&mut app, "space");
     let last = |app: &App| lab(app).run.session().history().last_step().unwrap().event.clone();
     assert_eq!(last(&app), Event::Deliver(id));
@@ -188,9 +188,9 @@ fn two_keys_explain_a_missing_vote() {
     // It returns to where the question came from, and the arrows select what `space` delivers.
     press(&mut app, "esc");
     assert_eq!(lab(&app).panes.focus(), Pane::InFlight);
-    let before = lab(&app).current_event();
+    let before = lab(&app).selection.current_event(&lab(&app).run);
     press(&mut app, "↓");
-    assert_ne!(lab(&app).current_event(), before);
+    assert_ne!(lab(&app).selection.current_event(&lab(&app).run), before);
     press(&mut app, "space");
     assert!(
         !lab(&app).run.pending_events().contains(&lab(&app).selection.event.unwrap())
@@ -363,7 +363,7 @@ fn a_click_selects_and_a_second_one_opens() {
             let _ = app.mouse(mouse, Rect::new(0, 0, size.0, size.1));
         };
         click_second(&mut app);
-        assert_eq!(lab(&app).selected_message().unwrap().message.id().to_string(), id);
+        assert_eq!(lab(&app).selection.message(&lab(&app).run).unwrap().message.id().to_string(), id);
         click_second(&mut app);
         assert_eq!(lab(&app).run.facts().step, step + 1, "{size:?}");
         click(&mut app, size, "n4 follower");

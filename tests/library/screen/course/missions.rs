@@ -269,7 +269,9 @@ fn the_prompt_says_why_a_request_will_be_rejected() {
 #[track_caller]
 fn assert_selection_is_pending(app: &App) {
     let lab = lab(app);
-    assert!(lab.current_event().is_none_or(|event| lab.run.pending_events().contains(&event)));
+    assert!(
+        lab.selection.current_event(&lab.run).is_none_or(|event| lab.run.pending_events().contains(&event))
+    );
 }
 
 #[test]

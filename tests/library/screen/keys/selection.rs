@@ -142,8 +142,18 @@ fn a_timer_and_a_story_keep_the_usual_phase() {
 #[test]
 fn the_duel_is_not_lost_by_selecting_the_rival() {
     let mut state = after("@paxos-duel/duel space → → 3 c enter", Language::En);
-    let kind =
-        |state: &State| state.screens.lab().unwrap().selected_message().unwrap().message.kind().script_name;
+    let kind = |state: &State| {
+        state
+            .screens
+            .lab()
+            .unwrap()
+            .selection
+            .message(&state.screens.lab().unwrap().run)
+            .unwrap()
+            .message
+            .kind()
+            .script_name
+    };
     while kind(&state) != "prepare" {
         play(&mut state, "↓");
     }
@@ -214,6 +224,7 @@ fn after_skipping_a_message_an_exercise_selects_what_the_delivery_caused() {
     assert_eq!((reply.from, reply.to), (delivered.to, delivered.from));
 
     let state = after("@paxos-adopt/ask-others ↓ tab space", Language::En);
-    let reply = &state.screens.lab().unwrap().selected_message().unwrap().message;
+    let reply =
+        &state.screens.lab().unwrap().selection.message(&state.screens.lab().unwrap().run).unwrap().message;
     assert_eq!(reply.kind().script_name, "promise");
 }

@@ -74,7 +74,7 @@ fn the_inspector_follows_the_selection_until_it_is_closed() {
 #[test]
 fn a_slow_message_is_marked_in_place_of_the_next_timer_and_shows_its_delay() {
     let app = raft(&[], &["slow n1 400ms", "fire n1 election"], "i");
-    assert_matches!(lab(&app).current_event(), Some(Target::Message(_)));
+    assert_matches!(lab(&app).selection.current_event(&lab(&app).run), Some(Target::Message(_)));
     assert_has(&spoken(&app), &["the message is due in 400 ms"]);
 }
 

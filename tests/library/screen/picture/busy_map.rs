@@ -159,7 +159,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let word = app.catalog().format(&message.label);
         let name = word.split(['(', '[', ':', '：']).next().unwrap().trim();
         let text = map.text(*label);
-        let is_selected = lab.current_event() == Some(Target::Message(*id));
+        let is_selected = lab.selection.current_event(&lab.run) == Some(Target::Message(*id));
         let is_arrow = app.theme.glyphs.arrows.contains(&text.as_str()) || text == app.theme.glyphs.to_self;
         let gist = format!("{}-gist", message.label.key);
         let is_gist =

@@ -249,7 +249,7 @@ fn every_cluster_is_drawn_in_ascii_at_every_size() {
 #[test]
 fn messages_show_their_numbers_while_a_command_is_typed() {
     let mut app = opened(PAXOS, Language::En);
-    let number = lab(&app).selected_message().unwrap().message.id().to_string();
+    let number = lab(&app).selection.message(&lab(&app).run).unwrap().message.id().to_string();
     assert!(!screen(&mut app, (120, 36)).contains(&number));
     press(&mut app, ":");
     assert!(screen(&mut app, (120, 36)).contains(&number));

@@ -179,7 +179,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
         );
         seen.scrolled += 1;
     }
-    if let Some(Target::Message(selected)) = lab(app).current_event() {
+    if let Some(Target::Message(selected)) = lab(app).selection.current_event(&lab(app).run) {
         assert!(map.labels.iter().any(|(id, _)| *id == selected), "{selected} is out of view: {case}");
     }
 }
@@ -278,7 +278,9 @@ fn each_message_of_a_shared_row_can_be_clicked_and_dropped() {
     }
 
     press(&mut app, "↓");
-    let Some(Target::Message(selected)) = lab(&app).current_event() else { panic!("no message is selected") };
+    let Some(Target::Message(selected)) = lab(&app).selection.current_event(&lab(&app).run) else {
+        panic!("no message is selected")
+    };
     press(&mut app, "d");
     assert!(lab(&app).run.in_flight(selected).is_none() && lab(&app).run.facts().messages.len() == 7);
     assert!(lanes(&mut app).contains('╳'));
@@ -290,7 +292,7 @@ fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
     let mut unvisited = lab(&app).run.pending_events();
     for _ in 0..unvisited.len() {
         press(&mut app, "↓");
-        unvisited.retain(|target| Some(*target) != lab(&app).current_event());
+        unvisited.retain(|target| Some(*target) != lab(&app).selection.current_event(&lab(&app).run));
         let map = map(&mut app, SMALL);
         let is_shaded =
             |row: &Rect| row.positions().any(|at| Some(map.buffer[at].bg) == app.theme.selected.bg);

@@ -136,7 +136,7 @@ fn is_undecided(number: &Datum, frame: &Frame<'_>) -> bool {
 
 /// A round whose last slot has just filled is seen first, and a follower's repair stands for the entries that it lacks.
 fn follows_words(frame: &Frame<'_>) -> Verdict {
-    if frame.lab.has_just_selected_node() || frame.keeps_words() {
+    if frame.lab.selection.has_just_selected_node(&frame.lab.run) || frame.keeps_words() {
         return None;
     }
     let step = frame.explained();

@@ -283,7 +283,7 @@ fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
         return None;
     }
 
-    let selected = lab.run.event(lab.current_event()?)?;
+    let selected = lab.run.event(lab.selection.current_event(&lab.run)?)?;
     Some(!matches!(selected, Event::Timeout(_, timer, _) if timer.is_heartbeat))
 }
 

@@ -45,7 +45,7 @@ fn focus(lab: &Lab) -> Focus {
             .shown_explanation()
             .map_or(lab.run.facts().step, |explanation| explanation.first_step),
         node: lab.selection.node,
-        message: lab.selected_message().map(|in_flight| in_flight.message.id()),
+        message: lab.selection.message(&lab.run).map(|in_flight| in_flight.message.id()),
     }
 }
 

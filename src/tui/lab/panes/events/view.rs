@@ -10,7 +10,7 @@ use crate::tui::lab::panes::explanation::view::result;
 
 /// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
 pub fn listed_events(lab: &Lab) -> Vec<Target> {
-    let current = lab.current_event();
+    let current = lab.selection.current_event(&lab.run);
     let mut targets = lab.run.events_by_row();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
     targets
@@ -121,7 +121,7 @@ pub fn preview(cx: Context<'_>) -> Option<String> {
     }
 
     let event = lab.run.event(lab.selection.event?)?;
-    if lab.is_inspecting() && event.message().is_some() {
+    if lab.panes.is_inspecting() && event.message().is_some() {
         // The inspector says the same.
         return None;
     }

@@ -10,12 +10,12 @@
 //!
 //! Where rows are short, it leaves out details, and then scrolls. With the focus, it leaves out nothing.
 
+use super::Inspector;
 use crate::explain::inspect::{Inspection, ValueWriter};
 use crate::i18n::MessageCatalog;
-use crate::model::{NodeSet, UiText};
-use crate::tui::lab::context::Context;
+use crate::model::UiText;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::panes::drawing::{draw_scrolled, record_pane};
+use crate::tui::lab::panes::drawing::{PaneContext, draw_scrolled, record_pane};
 use crate::tui::widgets::frame::{SIDES, has_frames};
 use crate::tui::widgets::paint::{Painter, TextRows};
 use crate::util::text_layout::width;
@@ -51,16 +51,11 @@ impl Length {
     ];
 }
 
-/// The nodes whose logs should stay in view.
-pub(crate) fn nodes(cx: Context<'_>) -> NodeSet {
-    cx.lab.inspection().nodes()
-}
-
 /// The rows that a pane of this width wants on this screen, with its title or frame.
-pub(crate) fn height(cx: Context<'_>, columns: u16, screen: Rect) -> u16 {
+pub(crate) fn height(inspector: &Inspector, cx: PaneContext<'_>, columns: u16, screen: Rect) -> u16 {
     let edge = if has_frames(screen) { 2 } else { 1 };
     let columns = columns.saturating_sub(2 * edge);
-    let lines = lines(&cx.lab.inspection(), columns.into(), Length::USUAL, cx);
+    let lines = lines(&inspector.inspection(cx.run, cx.selection), columns.into(), Length::USUAL, cx);
     lines.into_iter().filter(has_text).count() as u16 + edge
 }
 
@@ -69,9 +64,9 @@ fn has_text(line: &Line<'_>) -> bool {
     !line.spans.is_empty()
 }
 
-pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let panes = &cx.lab.panes;
-    let inspection = cx.lab.inspection();
+pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector, cx: PaneContext<'_>) {
+    let panes = cx.panes;
+    let inspection = inspector.inspection(cx.run, cx.selection);
     let title = title(&inspection, cx.catalog);
 
     // On a large screen, the pane is also there without having been opened.
@@ -98,7 +93,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     }
 
     let rows = shown.into_iter().map(|line| (None, line)).collect();
-    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx.for_pane(), rows);
+    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx, rows);
     record_pane(painter, area, Pane::Inspector, max_scroll);
 
     // Without a frame, the keys share the row of the title.
@@ -119,8 +114,8 @@ fn title(inspection: &Inspection, catalog: &MessageCatalog) -> String {
     }
 }
 
-fn keys(is_abridged: bool, cx: Context<'_>) -> UiText {
-    let panes = &cx.lab.panes;
+fn keys(is_abridged: bool, cx: PaneContext<'_>) -> UiText {
+    let panes = cx.panes;
     let key = if panes.focus() == Pane::Inspector {
         "inspect.keys-focused"
     } else if !panes.has_inspector() {
@@ -130,10 +125,10 @@ fn keys(is_abridged: bool, cx: Context<'_>) -> UiText {
     } else {
         "inspect.keys-open"
     };
-    UiText::plain(key).with("count", cx.lab.run.facts().nodes.len())
+    UiText::plain(key).with("count", cx.run.facts().nodes.len())
 }
 
-fn lines(inspection: &Inspection, columns: usize, length: Length, cx: Context<'_>) -> Vec<Line<'static>> {
+fn lines(inspection: &Inspection, columns: usize, length: Length, cx: PaneContext<'_>) -> Vec<Line<'static>> {
     let writer = ValueWriter { catalog: cx.catalog, max_items: length.items };
     match inspection {
         Inspection::Message(report) => message::lines(report, columns, length.details, writer, cx.theme),

@@ -129,7 +129,7 @@ impl Window {
     /// Scrolls to the selection or to the end of the run, and collects up to `room` rows.
     fn of(cx: Context<'_>, room: usize) -> Window {
         let lab = cx.lab;
-        let current = lab.current_event();
+        let current = lab.selection.current_event(&lab.run);
         let pending = events::view::listed_events(lab);
         // With nothing pending, show what `space` would do next.
         let idle_event = if pending.is_empty() { lab.run.ready_event(lab.selection.node) } else { None };

@@ -6,13 +6,14 @@ use super::title;
 use crate::explain::inspect::{Inspection, Mark, MessageReport, ValueWriter};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
-use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Target;
+use crate::tui::lab::panes::drawing::PaneContext;
+use crate::tui::lab::panes::inspector::Inspector;
 use crate::tui::theme::UNICODE;
 use crate::tui::widgets::touch::{Item, Look};
 
-pub fn screen_reader_lines(cx: Context<'_>) -> Vec<String> {
-    lines(&cx.lab.inspection(), cx.catalog)
+pub fn screen_reader_lines(inspector: &Inspector, cx: PaneContext<'_>) -> Vec<String> {
+    lines(&inspector.inspection(cx.run, cx.selection), cx.catalog)
 }
 
 /// The title, and a line for each field or group. Only new lines are read out, so each must make sense alone.
@@ -49,9 +50,9 @@ fn field_line(row: Cells, report: &MessageReport, writer: ValueWriter<'_>) -> St
 }
 
 /// The title, and an item for each field or variable.
-pub fn touch_items(target: Target, cx: Context<'_>) -> Vec<Item> {
+pub fn touch_items(target: Target, inspector: &Inspector, cx: PaneContext<'_>) -> Vec<Item> {
     let writer = ValueWriter::ample(cx.catalog);
-    let inspection = cx.lab.inspection_of(target);
+    let inspection = inspector.inspection_of(target, cx.run, cx.selection);
     let mut items = vec![Item::text(Look::Heading, title(&inspection, cx.catalog))];
 
     match &*inspection {
