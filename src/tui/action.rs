@@ -1,11 +1,11 @@
 //! Everything that a key or a click can do, as values. [`update`](crate::tui::app::update) performs them.
 
-use crate::explain::why::question::Question;
 use crate::model::{InjectedBug, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
 use crate::tui::lab::panes::algorithm::AlgorithmCommand;
+use crate::tui::lab::panes::explanation::ExplanationCommand;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::ThemeName;
@@ -201,11 +201,7 @@ pub enum LabCommand {
     Watch,
     /// Play a run that leads to the selected row of the outlook.
     PlayProspect,
-    /// Explain the event at the end of the selected link.
-    FollowLink,
-    /// Explain the selected step.
-    Explain,
-    Ask(Question),
+    Explanation(ExplanationCommand),
     /// Show another run beside this one, or stop doing so.
     Compare(Option<OtherRun>),
     /// Begin a run of Raft, with Multi-Paxos beside it.

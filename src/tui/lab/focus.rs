@@ -22,6 +22,7 @@ impl Lab {
         for request in requests {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
+                PaneRequest::ScrollTo(pane, offset) => self.scroll_to(pane, offset),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
                 PaneRequest::PlayInBranch { start, commands } => self.play_in_new_branch(start, &commands),
@@ -85,7 +86,10 @@ impl Lab {
     pub(super) fn move_in_focused_pane(&mut self, by: isize, hit_map: &HitMap) {
         match self.panes.focus() {
             _ if self.is_focused_pane_fixed(hit_map) => self.refuse(UiText::plain("notice.all-shown")),
-            Pane::Explanation => self.select_link(by, hit_map),
+            Pane::Explanation => {
+                let request = self.explanation.select_link(by, &self.panes, hit_map);
+                self.carry_out(request);
+            }
             pane => self.move_selection(pane, by, hit_map),
         }
     }
@@ -96,7 +100,7 @@ impl Lab {
         let has_choice = match pane {
             Pane::InFlight | Pane::Algorithm | Pane::Nodes => true,
             Pane::Outlook => self.outlook.row_count(&self.run) > 1,
-            Pane::Explanation => !self.explained().links.is_empty(),
+            Pane::Explanation => !self.explanation.explained().links.is_empty(),
             Pane::Timeline => self.run.session().history().branches().len() > 1,
             Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,
         };
@@ -139,9 +143,11 @@ impl Lab {
         }
     }
 
-    /// Scrolls a pane, as far as the last frame has shown to be possible.
-    pub(super) fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
-        let offset = step_clamped(self.panes.scroll(pane), by, hit_map.max_scroll(pane) + 1);
+    fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
+        self.scroll_to(pane, self.panes.scrolled_by(pane, by, hit_map));
+    }
+
+    fn scroll_to(&mut self, pane: Pane, offset: usize) {
         self.panes.scroll_to(pane, offset);
         if pane == Pane::Nodes {
             self.run.update_overview(offset);
@@ -166,7 +172,8 @@ impl Lab {
             }
             Target::Entry(node, index) => {
                 self.selection.node = node;
-                self.explain_entry(node, index);
+                let requests = self.explanation.explain_entry(node, index, &self.run);
+                self.carry_out(requests);
             }
             // A step is selected in the sequence diagram, but in the timeline the run goes there.
             Target::Moment(moment) if pane == Pane::InFlight => self.select_step(Some(moment)),

@@ -74,7 +74,8 @@ impl Lab {
         if self.panes.focus() == Pane::Explanation
             && let Some(earlier) = earlier
         {
-            self.return_to_explanation(earlier);
+            let requests = self.explanation.return_to(earlier, self.selected_step());
+            self.carry_out(requests);
         } else if self.panes.is_zoomed() {
             self.panes.toggle_zoom();
         } else {

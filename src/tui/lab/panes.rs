@@ -22,6 +22,8 @@ pub mod verdicts;
 use crate::explain::pseudocode::LineId;
 use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
+use crate::tui::list::step_clamped;
+use crate::tui::widgets::hit_map::HitMap;
 
 /// A part of the lab's screen that can have the focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -245,6 +247,11 @@ impl Panes {
     /// How far a pane is scrolled.
     pub fn scroll(&self, pane: Pane) -> usize {
         self.scrolled[pane as usize]
+    }
+
+    /// The offset after scrolling a pane, as far as the last frame has shown to be possible.
+    pub(crate) fn scrolled_by(&self, pane: Pane, by: isize, hit_map: &HitMap) -> usize {
+        step_clamped(self.scroll(pane), by, hit_map.max_scroll(pane) + 1)
     }
 
     pub(super) fn scroll_to(&mut self, pane: Pane, offset: usize) {

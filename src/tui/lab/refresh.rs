@@ -28,7 +28,7 @@ impl Lab {
         }
 
         self.follow_trails();
-        self.reset_explanation();
+        self.explanation.reset(&self.run);
         // Finding the links takes replays, which would slow down playback and long commands.
         if self.panes.focus() == Pane::Explanation && !self.clock.playing && !self.is_running() {
             self.explanation.add_links(self.run.session().history());

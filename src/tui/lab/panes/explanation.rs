@@ -1,12 +1,13 @@
 //! The pane with the full explanation of an event or the answer to a question, and its links to other events.
 
 use crate::explain::step::StepDescription;
+use crate::explain::why::question::Question;
 use crate::explain::why::{CausalHistory, WhyAnswer};
 use crate::model::UiText;
 use crate::sim::Step;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
-use crate::tui::lab::Lab;
+use crate::tui::lab::run::LabRun;
 use std::sync::Arc;
 
 pub(crate) mod keys;
@@ -119,9 +120,19 @@ fn evidence_links(steps: &[u64], past: &mut CausalHistory<'_>) -> Vec<Related> {
     links
 }
 
+/// What the user can do in the pane.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ExplanationCommand {
+    /// Explain the step that is selected in the sequence diagram.
+    ExplainStep(MomentId),
+    Ask(Question),
+    /// Explain the event at the end of the selected link.
+    FollowLink,
+}
+
 /// The contents of the explanation pane, and the explanations visited before.
 #[derive(Debug, Default)]
-pub struct Explanation {
+pub struct ExplanationPane {
     explained: Explained,
     /// The index of the selected link.
     selected: Option<usize>,
@@ -129,7 +140,7 @@ pub struct Explanation {
     back_stack: Vec<Explained>,
 }
 
-impl Explanation {
+impl ExplanationPane {
     /// Adds the causes and effects of the explained step. Finding them takes replays, so it waits until the pane opens.
     pub fn add_links(&mut self, history: &History) {
         if self.back_stack.is_empty()
@@ -147,20 +158,18 @@ impl Explanation {
     pub(crate) fn take_earlier(&mut self) -> Option<Explained> {
         self.back_stack.pop()
     }
-}
 
-impl Lab {
     /// Returns the pane to the step that the words are about, still without links.
-    pub(crate) fn reset_explanation(&mut self) {
-        let step = self.run.explained_step().cloned().map(Arc::new);
+    pub(crate) fn reset(&mut self, run: &LabRun) {
+        let step = run.explained_step().cloned().map(Arc::new);
         let moment =
-            step.as_ref().and_then(|step| Timeline::of(self.run.session().history()).moment_id(step.number));
+            step.as_ref().and_then(|step| Timeline::of(run.session().history()).moment_id(step.number));
         let explained = Explained { moment, step, ..Explained::default() };
-        self.explanation = Explanation { explained, ..Explanation::default() };
+        *self = ExplanationPane { explained, ..ExplanationPane::default() };
     }
 
     /// What the pane shows.
     pub fn explained(&self) -> &Explained {
-        &self.explanation.explained
+        &self.explained
     }
 }

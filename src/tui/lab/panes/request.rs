@@ -12,6 +12,8 @@ use crate::sim::script::ScriptCommand;
 pub enum PaneRequest {
     /// Open a pane, and give it the focus.
     Focus(Pane),
+    /// Scroll a pane to this offset.
+    ScrollTo(Pane, usize),
     /// Show this notice.
     Notify(UiText),
     /// Say why something is impossible.

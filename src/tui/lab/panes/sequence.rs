@@ -48,7 +48,11 @@ impl Lab {
 
     /// The step that is explained in the open pane, or else the selected one.
     pub(crate) fn marked_step(&self) -> Option<MomentId> {
-        if self.panes.focus() == Pane::Explanation { self.explained().moment } else { self.selected_step() }
+        if self.panes.focus() == Pane::Explanation {
+            self.explanation.explained().moment
+        } else {
+            self.selected_step()
+        }
     }
 
     /// Selects a step of the diagram in place of a pending event, or with `None` clears that selection.

@@ -54,7 +54,7 @@ pub fn free_rows(layout: &LabLayout, cx: Context<'_>) -> Option<usize> {
         return None;
     }
     let area = layout.explanation.inner(SIDES);
-    let used = explanation::view::height(cx, area.width.into());
+    let used = explanation::view::height(cx.for_pane(), area.width.into());
     Some(usize::from(layout.hint.height) + usize::from(area.height).saturating_sub(used))
 }
 

@@ -36,7 +36,7 @@ impl Observed {
             cursor: history.cursor(),
             moments: history.len(),
             focus: lab.panes.focus(),
-            told: lab.explained().moment,
+            told: lab.explanation.explained().moment,
             down: lab.run.facts().down().len(),
             branches: history.branches().len(),
             sequence: lab.panes.has_sequence(),

@@ -71,7 +71,7 @@ fn an_earlier_row_shows_its_causes_and_can_be_explained_and_visited() {
     press(&mut app, "d");
     assert_eq!(lab(&app).run.facts().step, 6, "no message is selected");
     press(&mut app, "↑*3 w");
-    assert_eq!(lab(&app).explained().moment, Some(3));
+    assert_eq!(lab(&app).explanation.explained().moment, Some(3));
     let seen = screen(&mut app, WIDE);
     assert!(line_with(&seen, "client request X").contains('∵') && seen.contains('∴'), "{seen}");
     press(&mut app, "esc enter");

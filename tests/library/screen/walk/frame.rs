@@ -229,7 +229,7 @@ impl<'a> Frame<'a> {
 
     /// The step whose causes the lab would show.
     pub fn explained(&self) -> &'a RawStep {
-        self.step(self.lab.explained().step.as_ref().unwrap().number)
+        self.step(self.lab.explanation.explained().step.as_ref().unwrap().number)
     }
 
     /// Whether playback has left the words as they were, after heartbeats that changed nothing.

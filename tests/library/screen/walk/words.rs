@@ -11,6 +11,7 @@ use synod::explain::why::question::Part;
 use synod::model::{Datum, Event, NodeFacts, UiText};
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::lab::overlay::menu::Menu;
+use synod::tui::lab::panes::explanation::ExplanationCommand;
 use synod::util::text_layout::width;
 
 pub const RULES: &[Rule] = &[
@@ -166,7 +167,11 @@ fn questions_follow_words(frame: &Frame<'_>) -> Verdict {
     }
 
     let menu = Menu::new(MenuKind::Why, frame.lab, frame.app.language);
-    let UiCommand::LabCommand(LabCommand::Ask(question)) = &menu.items[0].command else { return Some(false) };
+    let UiCommand::LabCommand(LabCommand::Explanation(ExplanationCommand::Ask(question))) =
+        &menu.items[0].command
+    else {
+        return Some(false);
+    };
     // One question covers all nodes that it can be asked about, whichever sentence names them.
     let actions = question.parts.iter().filter_map(|part| match part {
         Part::Action { step, .. } => Some(*step),

@@ -39,7 +39,7 @@ fn every_question_is_a_question_and_the_most_relevant_comes_first() {
 fn a_write_that_reached_one_follower_has_a_question_about_its_chances() {
     let mut app = home_lab("raft", "<elect-leader> c enter space k k w");
     press(&mut app, "[Can x=1 still commit?]");
-    let answer = lab(&app).explained().answer.iter().map(|text| app.catalog().format(text));
+    let answer = lab(&app).explanation.explained().answer.iter().map(|text| app.catalog().format(text));
     let answer = answer.collect::<Vec<_>>().join(" ");
     assert!(
         answer.starts_with(
@@ -117,7 +117,7 @@ fn the_answer_about_a_timeout_names_the_fault_behind_it() {
             press(&mut app, "enter");
         }
         let answer: Vec<String> =
-            lab(&app).explained().answer.iter().map(|text| app.catalog().format(text)).collect();
+            lab(&app).explanation.explained().answer.iter().map(|text| app.catalog().format(text)).collect();
         assert!(answer.join(" ").contains(cause), "{keys}: {answer:?}");
     }
 }

@@ -5,6 +5,7 @@ use crate::explain::why::question::{self, Focus, Question, Survey};
 use crate::model::UiText;
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
+use crate::tui::lab::panes::explanation::ExplanationCommand;
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {
@@ -50,5 +51,5 @@ fn focus(lab: &Lab) -> Focus {
 }
 
 fn question_item(question: Question) -> MenuItem {
-    item(question.text.clone(), LabCommand::Ask(question))
+    item(question.text.clone(), LabCommand::Explanation(ExplanationCommand::Ask(question)))
 }

@@ -126,7 +126,7 @@ pub fn preview(cx: Context<'_>) -> Option<String> {
         return None;
     }
     let (step, after) = lab.run.preview(&event)?;
-    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx).into())]))
+    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx.for_pane()).into())]))
 }
 
 /// Whether a majority would remain after a crash of the selected node, if the protocol needs one.

@@ -1,28 +1,38 @@
 //! What the keys of the explanation pane do.
 
+use super::{ExplanationCommand, ExplanationPane};
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::{LabCommand, MenuKind};
-use crate::tui::lab::Lab;
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, refuse, require_focus};
-use crate::tui::lab::panes::Pane;
+use crate::tui::lab::panes::{Pane, Panes};
+use crate::tui::lab::run::LabRun;
 
 /// Follows the selected link of an explanation.
-pub fn follow_link(lab: &Lab) -> ActionResult {
-    require_focus(&lab.panes, Pane::Explanation)?;
-    allow_if(lab.explanation.selected.is_some(), LabCommand::FollowLink, "notice.here")
+pub fn follow_link(pane: &ExplanationPane, panes: &Panes) -> ActionResult {
+    require_focus(panes, Pane::Explanation)?;
+    allow_if(pane.selected.is_some(), LabCommand::Explanation(ExplanationCommand::FollowLink), "notice.here")
 }
 
 /// Explains the selected step, or else offers questions about the run.
-pub fn ask_why(lab: &Lab) -> ActionResult {
-    if lab.selected_step().is_some() { Ok(LabCommand::Explain) } else { Ok(LabCommand::Menu(MenuKind::Why)) }
+pub fn ask_why(selected_step: Option<MomentId>) -> ActionResult {
+    Ok(match selected_step {
+        Some(step) => LabCommand::Explanation(ExplanationCommand::ExplainStep(step)),
+        None => LabCommand::Menu(MenuKind::Why),
+    })
 }
 
 /// Goes to the step that is selected in the sequence diagram, or to the one that is being explained.
-pub fn go_to_step(lab: &Lab) -> ActionResult {
-    let current = lab.run.session().history().cursor();
-    let target = match lab.panes.focus() {
-        Pane::InFlight => lab.selected_step(),
-        Pane::Explanation => Some(lab.explanation.explained.moment.unwrap_or(current)),
+pub fn go_to_step(
+    pane: &ExplanationPane,
+    selected_step: Option<MomentId>,
+    run: &LabRun,
+    panes: &Panes,
+) -> ActionResult {
+    let current = run.session().history().cursor();
+    let target = match panes.focus() {
+        Pane::InFlight => selected_step,
+        Pane::Explanation => Some(pane.explained.moment.unwrap_or(current)),
         _ => None,
     };
 

@@ -3,61 +3,72 @@
 //! The pane is `Pane::Explanation`. It works like a browser. Each explanation that is opened pushes the one before it
 //! onto a stack, and `esc` returns to that one.
 
-use super::{Explained, Explanation};
+use super::{Explained, ExplanationCommand, ExplanationPane};
 use crate::explain::why::question::Question;
 use crate::explain::why::{CausalHistory, StateLocation, Subject, WhyAnswer};
 use crate::model::{NodeId, UiText};
+use crate::sim::history::MomentId;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::Lab;
-use crate::tui::lab::panes::{Pane, Target};
+use crate::tui::lab::panes::request::PaneRequest;
+use crate::tui::lab::panes::{Pane, Panes, Target};
+use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::hit_map::HitMap;
 
-impl Lab {
-    /// Explains the selected step of the sequence diagram, or else the one that the words are about.
-    pub fn explain(&mut self) {
-        let mut past = CausalHistory::new(self.run.session().history());
-        let timeline = &past.timeline;
-        let selected = self.selected_step().and_then(|step| timeline.step_number_of(step));
-        if let Some(number) = selected
-            && self.run.explained_step().is_none_or(|step| step.number != number)
-        {
-            let explained = Explained::of(number, &mut past);
-            self.push_explanation(explained);
+const FOCUS: PaneRequest = PaneRequest::Focus(Pane::Explanation);
+const SCROLL_TO_TOP: PaneRequest = PaneRequest::ScrollTo(Pane::Explanation, 0);
+
+impl ExplanationPane {
+    pub(crate) fn perform(&mut self, command: ExplanationCommand, run: &LabRun) -> Vec<PaneRequest> {
+        match command {
+            ExplanationCommand::ExplainStep(step) => self.explain_step(step, run),
+            ExplanationCommand::Ask(question) => self.ask(question, run),
+            ExplanationCommand::FollowLink => self.follow_link(run),
         }
-        self.focus(Pane::Explanation);
+    }
+
+    /// Opens the pane with the explanation of a step, which may be the one that it has already.
+    fn explain_step(&mut self, step: MomentId, run: &LabRun) -> Vec<PaneRequest> {
+        let mut past = CausalHistory::new(run.session().history());
+        let is_other_step = |number: &u64| run.explained_step().is_none_or(|step| step.number != *number);
+        let Some(number) = past.timeline.step_number_of(step).filter(is_other_step) else {
+            return vec![FOCUS];
+        };
+
+        self.push(Explained::of(number, &mut past), run);
+        vec![SCROLL_TO_TOP, FOCUS]
     }
 
     /// Answers a question in the explanation pane.
-    pub fn ask(&mut self, question: Question) {
-        let answer = question.answer(&mut CausalHistory::new(self.run.session().history()), self.run.facts());
-        self.show_answer(question.text, answer);
+    fn ask(&mut self, question: Question, run: &LabRun) -> Vec<PaneRequest> {
+        let answer = question.answer(&mut CausalHistory::new(run.session().history()), run.facts());
+        self.show_answer(question.text, answer, run)
     }
 
     /// Explains how an entry came into a node's log.
-    pub(crate) fn explain_entry(&mut self, node: NodeId, index: u64) {
-        let Some(log) = self.run.facts().profile.log_field else { return };
-        let question = StateLocation::Field(node, log.index(index)).text(self.run.facts().node(node));
+    pub(crate) fn explain_entry(&mut self, node: NodeId, index: u64, run: &LabRun) -> Vec<PaneRequest> {
+        let Some(log) = run.facts().profile.log_field else { return Vec::new() };
+        let question = StateLocation::Field(node, log.index(index)).text(run.facts().node(node));
         let subject = Subject::Part(node, log.index(index));
 
-        match subject.answer(&mut CausalHistory::new(self.run.session().history()), self.run.facts()) {
-            Ok(answer) => self.show_answer(question, answer),
-            Err(error) => self.refuse(error.message),
+        match subject.answer(&mut CausalHistory::new(run.session().history()), run.facts()) {
+            Ok(answer) => self.show_answer(question, answer, run),
+            Err(error) => vec![PaneRequest::Refuse(error.message)],
         }
     }
 
     /// Shows an answer. It starts a new stack, with only the current step below it.
-    fn show_answer(&mut self, question: UiText, answer: WhyAnswer) {
+    fn show_answer(&mut self, question: UiText, answer: WhyAnswer, run: &LabRun) -> Vec<PaneRequest> {
         let explained =
-            Explained::answered(question, answer, &mut CausalHistory::new(self.run.session().history()));
-        self.reset_explanation();
-        self.push_explanation(explained);
-        self.focus(Pane::Explanation);
+            Explained::answered(question, answer, &mut CausalHistory::new(run.session().history()));
+        self.reset(run);
+        self.push(explained, run);
+        vec![SCROLL_TO_TOP, FOCUS]
     }
 
     /// Selects the next or previous link if it is visible, and otherwise scrolls.
-    pub fn select_link(&mut self, by: isize, hit_map: &HitMap) {
+    pub fn select_link(&mut self, by: isize, panes: &Panes, hit_map: &HitMap) -> Option<PaneRequest> {
         // Above the first link, nothing is selected.
-        let next = match self.explanation.selected {
+        let next = match self.selected {
             None if by > 0 => Some(0),
             None => None,
             Some(0) if by <= 0 => None,
@@ -65,46 +76,53 @@ impl Lab {
         };
 
         if next.is_some_and(|index| is_link_visible(index, hit_map)) {
-            self.explanation.selected = next;
-        } else if by < 0 && self.panes.scroll(Pane::Explanation) == 0 {
-            self.explanation.selected = None;
+            self.selected = next;
+        } else if by < 0 && panes.scroll(Pane::Explanation) == 0 {
+            self.selected = None;
         } else {
-            self.scroll(Pane::Explanation, by, hit_map);
-        }
-    }
-
-    /// Explains the event at the end of the selected link.
-    pub fn follow_link(&mut self) {
-        let Explanation { explained, selected, .. } = &self.explanation;
-        if let Some(link) = selected.and_then(|index| explained.links.get(index)) {
-            self.push_explanation(Explained::of(
-                link.number,
-                &mut CausalHistory::new(self.run.session().history()),
+            return Some(PaneRequest::ScrollTo(
+                Pane::Explanation,
+                panes.scrolled_by(Pane::Explanation, by, hit_map),
             ));
         }
+        None
+    }
+
+    fn follow_link(&mut self, run: &LabRun) -> Vec<PaneRequest> {
+        let Some(link) = self.selected.and_then(|index| self.explained.links.get(index)) else {
+            return Vec::new();
+        };
+        self.push(Explained::of(link.number, &mut CausalHistory::new(run.session().history())), run);
+        vec![SCROLL_TO_TOP]
     }
 
     /// Shows another explanation; `esc` returns to the current one.
-    fn push_explanation(&mut self, explained: Explained) {
-        self.explanation.add_links(self.run.session().history());
-        let earlier = self.replace_explanation(explained);
-        self.explanation.back_stack.push(earlier);
+    fn push(&mut self, explained: Explained, run: &LabRun) {
+        self.add_links(run.session().history());
+        let earlier = self.replace(explained);
+        self.back_stack.push(earlier);
     }
 
-    /// Shows an earlier explanation again. After a question, the focus goes back to where the question came from.
-    pub(crate) fn return_to_explanation(&mut self, earlier: Explained) {
-        let closed = self.replace_explanation(earlier);
-        let was_asked = closed.question.is_some() || self.selected_step().is_some();
-        if was_asked && self.explanation.back_stack.is_empty() {
-            self.focus(Pane::InFlight);
+    /// Shows an earlier explanation again. After a question, or one about a step that is selected in the sequence
+    /// diagram, the focus goes back to where the question came from.
+    pub(crate) fn return_to(
+        &mut self,
+        earlier: Explained,
+        selected_step: Option<MomentId>,
+    ) -> Vec<PaneRequest> {
+        let closed = self.replace(earlier);
+        let was_asked = closed.question.is_some() || selected_step.is_some();
+        if was_asked && self.back_stack.is_empty() {
+            vec![SCROLL_TO_TOP, PaneRequest::Focus(Pane::InFlight)]
+        } else {
+            vec![SCROLL_TO_TOP]
         }
     }
 
-    /// Shows an explanation from its top, and returns the one that was shown until now.
-    fn replace_explanation(&mut self, explained: Explained) -> Explained {
-        self.panes.reset_scroll(Pane::Explanation);
-        self.explanation.selected = None;
-        std::mem::replace(&mut self.explanation.explained, explained)
+    /// Shows an explanation, and returns the one that was shown until now.
+    pub(crate) fn replace(&mut self, explained: Explained) -> Explained {
+        self.selected = None;
+        std::mem::replace(&mut self.explained, explained)
     }
 }
 

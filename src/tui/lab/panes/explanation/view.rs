@@ -5,14 +5,13 @@
 //! followed. The *explanation* is a few sentences chosen from it. The pane can also show the answer to a question that
 //! the user has asked, with *links* to the steps that are its evidence, causes or effects.
 
-use super::{Related, Relation};
+use super::{ExplanationPane, Related, Relation};
 use crate::explain::step::{Explanation, Statement, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::protocol::classify::{can_campaign, elects_by_ballot};
 use crate::session::describe;
 use crate::sim::{Simulation, Step};
-use crate::tui::lab::context::Context;
-use crate::tui::lab::panes::drawing::{record_click, with_keys};
+use crate::tui::lab::panes::drawing::{PaneContext, record_click, with_keys};
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::paint::{Painter, TextRow, TextRows};
 use crate::util::text_layout::wrap_styled;
@@ -26,10 +25,10 @@ type Spans = Vec<(String, Style)>;
 
 /// Draws as many sentences of the explanation as fit, or at the start what to press.
 /// A violation is left out if it has rows of its own.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Context<'_>) {
+pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: PaneContext<'_>) {
     let mut lines = caption_lines(cx, area.width.into());
     let height = usize::from(area.height).saturating_sub(lines.len()) as u16;
-    if lines.is_empty() || (height > 0 && cx.lab.run.shown_explanation().is_some()) {
+    if lines.is_empty() || (height > 0 && cx.run.shown_explanation().is_some()) {
         lines.extend(fitting_lines(cx, Rect { height, ..area }, omits_violation));
     }
     let is_cut_off = lines.len() > usize::from(area.height);
@@ -51,8 +50,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Co
 }
 
 /// The rows that the whole explanation takes, even while it waits for its messages.
-pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
-    let spans = match cx.lab.run.shown_explanation().filter(|_| cx.lab.run.introduction().is_none()) {
+pub(crate) fn height(cx: PaneContext<'_>, columns: usize) -> usize {
+    let spans = match cx.run.shown_explanation().filter(|_| cx.run.introduction().is_none()) {
         Some(explanation) => [styled(explanation, None, cx), undrawn_messages(cx)].concat(),
         None => sentences(cx),
     };
@@ -60,23 +59,23 @@ pub(crate) fn height(cx: Context<'_>, columns: usize) -> usize {
 }
 
 /// Whether the explanation has to name messages that the trail lacks, and these rows are too few for that.
-pub(crate) fn is_crowded(columns: usize, rows: u16, cx: Context<'_>) -> bool {
-    !cx.lab.run.cache().trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
+pub(crate) fn is_crowded(columns: usize, rows: u16, cx: PaneContext<'_>) -> bool {
+    !cx.run.cache().trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
 }
 
 /// The caption that a script gives the step. It gets its rows before the explanation does.
-fn caption_lines(cx: Context<'_>, columns: usize) -> Vec<Spans> {
-    let caption = cx.lab.run.caption().unwrap_or_default();
+fn caption_lines(cx: PaneContext<'_>, columns: usize) -> Vec<Spans> {
+    let caption = cx.run.caption().unwrap_or_default();
     caption.lines().flat_map(|line| wrap_styled(&[(line.to_string(), cx.theme.accent)], columns)).collect()
 }
 
 /// Wraps the explanation. If it does not fit, the sent messages are left out, then its least important sentence, and
+
 /// then instead the messages that the trail lacks. If even the outcome would be cut off, its short form stands alone.
-fn fitting_lines(cx: Context<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
+fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
     let mut lines = wrap_styled(&sentences(cx).concat(), columns);
-    let Some(explanation) = cx.lab.run.shown_explanation().filter(|_| cx.lab.run.introduction().is_none())
-    else {
+    let Some(explanation) = cx.run.shown_explanation().filter(|_| cx.run.introduction().is_none()) else {
         return lines;
     };
 
@@ -128,16 +127,16 @@ fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCa
 }
 
 /// The sentences of the explanation, in the order of events.
-pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
-    let Context { theme, catalog, lab, .. } = cx;
+pub fn sentences(cx: PaneContext<'_>) -> Vec<Spans> {
+    let PaneContext { theme, catalog, run, .. } = cx;
     // The words wait for the messages that they describe.
-    if lab.run.cache().held_lanes.is_some() {
+    if run.cache().held_lanes.is_some() {
         return Vec::new();
     }
-    if let Some(text) = lab.run.introduction() {
+    if let Some(text) = run.introduction() {
         return vec![with_keys(&catalog.format(&text), theme.text, theme)];
     }
-    let Some(explanation) = lab.run.shown_explanation() else {
+    let Some(explanation) = run.shown_explanation() else {
         return vec![with_keys(&start_advice(cx), theme.text, theme)];
     };
 
@@ -145,21 +144,21 @@ pub fn sentences(cx: Context<'_>) -> Vec<Spans> {
     sentences.extend(undrawn_messages(cx));
 
     // The detailed level also says what the step sent.
-    if catalog.language.is_detailed() && explanation.first_step == lab.run.facts().step {
-        let sent = lab.run.cache().narration.description().and_then(|description| description.sent(catalog));
+    if catalog.language.is_detailed() && explanation.first_step == run.facts().step {
+        let sent = run.cache().narration.description().and_then(|description| description.sent(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
 }
 
 /// The sentences about the messages that the last key has ended, and that the trail lacks.
-fn undrawn_messages(cx: Context<'_>) -> Vec<Spans> {
-    let texts = cx.lab.run.cache().trail.undrawn.iter().map(|text| cx.catalog.format(text));
+fn undrawn_messages(cx: PaneContext<'_>) -> Vec<Spans> {
+    let texts = cx.run.cache().trail.undrawn.iter().map(|text| cx.catalog.format(text));
     texts.map(|text| vec![(spaced(&text, cx.catalog), cx.theme.text)]).collect()
 }
 
 /// The sentences of an explanation with their styles, except for the one with the index `omitted`.
-fn styled(explanation: &Explanation, omitted: Option<usize>, cx: Context<'_>) -> Vec<Spans> {
+fn styled(explanation: &Explanation, omitted: Option<usize>, cx: PaneContext<'_>) -> Vec<Spans> {
     let mut sentences = Vec::new();
     for (index, sentence) in explanation.sentences.iter().enumerate() {
         let style = if index == explanation.outcome {
@@ -179,7 +178,7 @@ fn styled(explanation: &Explanation, omitted: Option<usize>, cx: Context<'_>) ->
 }
 
 /// The style of the outcome, which is red if it is about an injected bug.
-fn outcome_style(weight: Weight, cx: Context<'_>) -> Style {
+fn outcome_style(weight: Weight, cx: PaneContext<'_>) -> Style {
     if weight == Weight::Bug { cx.theme.bad } else { cx.theme.strong }
 }
 
@@ -189,28 +188,28 @@ fn spaced(text: &str, catalog: &MessageCatalog) -> String {
 }
 
 /// What to press before the first step.
-fn start_advice(cx: Context<'_>) -> String {
-    let next_node = cx.lab.run.next_node(cx.lab.selection.node);
+fn start_advice(cx: PaneContext<'_>) -> String {
+    let next_node = cx.run.next_node(cx.selection.node);
     // In a mission, no request is sent unasked.
-    if cx.lab.run.mode.mission().is_some() && next_node.is_none() {
+    if cx.run.mode.mission().is_some() && next_node.is_none() {
         return cx.catalog.get("mission.start").into();
     }
 
-    let protocol_key = if elects_by_ballot(cx.lab.run.facts().profile, &cx.lab.run.facts().config) {
+    let protocol_key = if elects_by_ballot(cx.run.facts().profile, &cx.run.facts().config) {
         "lab.start-elections".into()
     } else {
-        format!("lab.start-{}", cx.lab.run.facts().profile.name)
+        format!("lab.start-{}", cx.run.facts().profile.name)
     };
 
     // The protocol's own text is about a cluster that starts with empty disks.
-    let setup = cx.lab.run.session().setup();
+    let setup = cx.run.session().setup();
     let starts_empty = setup.given_state.is_empty() && setup.recording.is_none();
     let uses_protocol_text = starts_empty && next_node.is_some() && cx.catalog.has(&protocol_key);
-    let first_to_time_out = cx.lab.run.session().first_to_time_out();
-    if uses_protocol_text && cx.lab.run.facts().has_leaders() && first_to_time_out.len() > 1 {
+    let first_to_time_out = cx.run.session().first_to_time_out();
+    if uses_protocol_text && cx.run.facts().has_leaders() && first_to_time_out.len() > 1 {
         return cx.catalog.fill("lab.start-together", &[("names", first_to_time_out.into())]);
     }
-    let next_facts = next_node.and_then(|node| cx.lab.run.facts().node(node));
+    let next_facts = next_node.and_then(|node| cx.run.facts().node(node));
     if uses_protocol_text && next_facts.is_some_and(|node| !can_campaign(node)) {
         return cx.catalog.fill("lab.start-electable", &[("names", first_to_time_out.into())]);
     }
@@ -219,8 +218,8 @@ fn start_advice(cx: Context<'_>) -> String {
 }
 
 /// The whole description of a step: each thing that its node did with the source of the rule, the main one in bold.
-fn description_spans(description: &StepDescription, cx: Context<'_>) -> Spans {
-    let Context { theme, catalog, .. } = cx;
+fn description_spans(description: &StepDescription, cx: PaneContext<'_>) -> Spans {
+    let PaneContext { theme, catalog, .. } = cx;
     let mut spans = Spans::new();
     for violation in &description.step.violations {
         spans.push((spaced(&describe::violation(violation, catalog), catalog), theme.bad));
@@ -250,7 +249,7 @@ fn description_spans(description: &StepDescription, cx: Context<'_>) -> Spans {
 }
 
 /// The source of a statement's rule. Neighbors from one section share it, unless the rules' names are shown too.
-fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> Option<String> {
+fn source(statement: &Statement, next: Option<&Statement>, cx: PaneContext<'_>) -> Option<String> {
     let rule = statement.rule?;
     let source = crate::session::describe::rule_source(rule, cx.catalog);
     if cx.catalog.language.is_detailed() {
@@ -262,18 +261,17 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: Context<'_>) -> O
 }
 
 /// What a step that has not happened yet would do, in one sentence.
-pub fn result(step: &Step, after: &dyn Simulation, cx: Context<'_>) -> String {
-    let mut summary =
-        StepDescription::of_preview(cx.lab.run.session().history(), step, after).summary_sentence();
-    cx.lab.run.mode.put_in_known_terms(&mut summary.text);
+pub fn result(step: &Step, after: &dyn Simulation, cx: PaneContext<'_>) -> String {
+    let mut summary = StepDescription::of_preview(cx.run.session().history(), step, after).summary_sentence();
+    cx.run.mode.put_in_known_terms(&mut summary.text);
     summary.render(cx.catalog)
 }
 
 /// The title of the pane with the full explanation.
-pub fn title(cx: Context<'_>) -> String {
+pub fn title(pane: &ExplanationPane, cx: PaneContext<'_>) -> String {
     let catalog = cx.catalog;
-    let shown = &cx.lab.explanation.explained;
-    let is_other_step = !cx.lab.explanation.back_stack.is_empty();
+    let shown = &pane.explained;
+    let is_other_step = !pane.back_stack.is_empty();
     let title = catalog.get(if is_other_step || shown.question.is_some() { "pane.then" } else { "pane.now" });
 
     // Some answers refer to no event.
@@ -281,16 +279,16 @@ pub fn title(cx: Context<'_>) -> String {
         return title.into();
     }
 
-    let time = shown.step.as_ref().map_or(cx.lab.run.facts().time, |step| step.time);
+    let time = shown.step.as_ref().map_or(cx.run.facts().time, |step| step.time);
     let number = shown.step.as_ref().map_or(0, |step| step.number);
     let values = [("moment", number.into()), ("time", time.into())];
     format!("{title}   {}", catalog.fill("show.here", &values))
 }
 
 /// The full explanation: the question and its answer, the event, and its causes and effects.
-pub fn full(cx: Context<'_>, columns: usize) -> Vec<TextRow> {
-    let Context { theme, catalog, lab } = cx;
-    let shown = &lab.explanation.explained;
+pub fn full(pane: &ExplanationPane, cx: PaneContext<'_>, columns: usize) -> Vec<TextRow> {
+    let PaneContext { theme, catalog, .. } = cx;
+    let shown = &pane.explained;
     let mut rows = TextRows::new(columns);
 
     if let Some(question) = &shown.question {
@@ -301,19 +299,19 @@ pub fn full(cx: Context<'_>, columns: usize) -> Vec<TextRow> {
     }
 
     match &shown.step {
-        Some(step) => add_step(cx, step, &mut rows),
+        Some(step) => add_step(pane, cx, step, &mut rows),
         // An answer need not be about any step.
         None if shown.question.is_some() => {}
-        None => add_start(cx, &mut rows),
+        None => add_start(pane, cx, &mut rows),
     }
 
-    add_links(cx, &mut rows);
+    add_links(pane, cx, &mut rows);
     rows.all
 }
 
 /// Adds the text for the start of the run. If the user is there, and has not just followed a link, it says what to press.
-fn add_start(cx: Context<'_>, rows: &mut TextRows) {
-    let has_followed_link = !cx.lab.explanation.back_stack.is_empty();
+fn add_start(pane: &ExplanationPane, cx: PaneContext<'_>, rows: &mut TextRows) {
+    let has_followed_link = !pane.back_stack.is_empty();
     if has_followed_link {
         rows.paragraph(cx.catalog.get("show.start"), cx.theme.text);
     } else {
@@ -322,16 +320,15 @@ fn add_start(cx: Context<'_>, rows: &mut TextRows) {
 }
 
 /// Adds the description of the explained step. After an answer, the step is its evidence.
-fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
-    let Context { theme, catalog, lab } = cx;
-    let shown = &lab.explanation.explained;
+fn add_step(pane: &ExplanationPane, cx: PaneContext<'_>, step: &Step, rows: &mut TextRows) {
+    let PaneContext { theme, catalog, run, .. } = cx;
+    let shown = &pane.explained;
     if !shown.answer.is_empty() {
         add_heading(cx, &catalog.fill("pane.evidence-step", &[("moment", step.number.into())]), rows);
     }
 
     // The description of the explained step is cached.
-    let Some(description) = shown.step_description.as_ref().or(lab.run.cache().narration.description())
-    else {
+    let Some(description) = shown.step_description.as_ref().or(run.cache().narration.description()) else {
         return;
     };
     if !description.actions.is_empty()
@@ -343,15 +340,14 @@ fn add_step(cx: Context<'_>, step: &Step, rows: &mut TextRows) {
 }
 
 /// Begins a new part of the pane.
-fn add_heading(cx: Context<'_>, heading: &str, rows: &mut TextRows) {
+fn add_heading(cx: PaneContext<'_>, heading: &str, rows: &mut TextRows) {
     rows.push(Line::default());
     rows.paragraph(heading, cx.theme.accent);
 }
 
 /// Adds the links to related steps, with a heading for each kind of relation.
-fn add_links(cx: Context<'_>, rows: &mut TextRows) {
-    let explanation = &cx.lab.explanation;
-    let links = &explanation.explained.links;
+fn add_links(pane: &ExplanationPane, cx: PaneContext<'_>, rows: &mut TextRows) {
+    let links = &pane.explained.links;
     for (index, link) in links.iter().enumerate() {
         if index == 0 || links[index - 1].relation != link.relation {
             let heading = match link.relation {
@@ -364,13 +360,13 @@ fn add_links(cx: Context<'_>, rows: &mut TextRows) {
         }
 
         rows.target = Some(Target::Related(index));
-        let style = if explanation.selected == Some(index) { cx.theme.highlight } else { cx.theme.dim };
+        let style = if pane.selected == Some(index) { cx.theme.highlight } else { cx.theme.dim };
         add_link(cx, link, style, rows);
     }
 }
 
 /// A link to another event: `← 36 n5>n3 vote (m30)`.
-fn add_link(cx: Context<'_>, link: &Related, style: Style, rows: &mut TextRows) {
+fn add_link(cx: PaneContext<'_>, link: &Related, style: Style, rows: &mut TextRows) {
     let catalog = cx.catalog;
     let glyphs = cx.theme.glyphs;
     let left_arrow = cx.theme.arrow(-1.0, 0.0);

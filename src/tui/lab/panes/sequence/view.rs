@@ -388,7 +388,7 @@ pub fn selected_text(cx: Context<'_>) -> Option<String> {
 /// Draws the selected row's text, and its keys if a line is left. Without a selection, explains the last step.
 pub fn draw_explanation(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Context<'_>) {
     let Some(text) = selected_text(cx) else {
-        return explanation::view::draw(painter, area, omits_violation, cx);
+        return explanation::view::draw(painter, area, omits_violation, cx.for_pane());
     };
     let theme = painter.theme;
     let lines = shortened(&text, area.width.into(), area.height.into(), theme.glyphs.more);
