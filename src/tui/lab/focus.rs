@@ -7,7 +7,7 @@
 
 use super::panes::request::PaneRequest;
 use super::panes::timeline::tree;
-use super::panes::{Pane, Target};
+use super::panes::{Pane, Target, events};
 use super::{Lab, Notice};
 use crate::model::{NodeId, UiText};
 use crate::sim::script::ScriptCommand;
@@ -111,7 +111,10 @@ impl Lab {
     pub fn move_selection(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
         match pane {
             Pane::InFlight if self.panes.has_sequence() => self.move_in_sequence(by),
-            Pane::InFlight => self.move_among_events(by),
+            Pane::InFlight => {
+                let requests = events::move_selection(&mut self.selection, by, &self.run, &self.panes);
+                self.carry_out(requests);
+            }
             Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
             Pane::Outlook => self.outlook.move_selection(by, &self.run),
             Pane::Timeline => {

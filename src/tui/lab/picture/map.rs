@@ -78,7 +78,7 @@ pub(crate) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         map.messages = held.flights(lab);
         held.timer.clone()
     } else {
-        let listed = events::view::listed_events(lab);
+        let listed = events::view::listed_events(&lab.run, &lab.selection);
         map.messages = in_listed_order(map.messages, &listed);
         next_timer(&listed, lab)
     };
@@ -202,7 +202,7 @@ fn next_timer(listed: &[Target], lab: &Lab) -> Option<NextEvent> {
         Some(NextEvent {
             node,
             symbol: Symbol::Timer,
-            text: events::view::describe_timer(lab, *target)?,
+            text: events::view::describe_timer(&lab.run, *target)?,
             position,
         })
     })
@@ -219,7 +219,7 @@ pub(crate) struct HeldLanes {
 
 impl HeldLanes {
     pub(crate) fn of(lab: &Lab, lost: Vec<MessageId>) -> HeldLanes {
-        let listed = events::view::listed_events(lab);
+        let listed = events::view::listed_events(&lab.run, &lab.selection);
         let flights = lab.run.cache().diagram.messages.iter().map(Flight::at_rest).collect();
         let messages =
             in_listed_order(flights, &listed).iter().map(|flight| flight.message.clone()).collect();

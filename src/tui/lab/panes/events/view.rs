@@ -3,21 +3,22 @@
 use crate::model::overview::Tile;
 use crate::model::{AnyInFlight, Blockage, Datum, Event, MessageId, UiText, labels};
 use crate::session::describe;
-use crate::tui::lab::Lab;
-use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Target;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::lab::panes::explanation::view::result;
+use crate::tui::lab::run::LabRun;
+use crate::tui::lab::selection::Selection;
 
 /// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
-pub fn listed_events(lab: &Lab) -> Vec<Target> {
-    let current = lab.selection.current_event(&lab.run);
-    let mut targets = lab.run.events_by_row();
+pub fn listed_events(run: &LabRun, selection: &Selection) -> Vec<Target> {
+    let current = selection.current_event(run);
+    let mut targets = run.events_by_row();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
     targets
 }
 
 /// The route and the label of a message.
-pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
+pub fn message_text(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
     let message = &*flight.message;
     let names = cx.catalog.names();
     format!(
@@ -30,11 +31,11 @@ pub fn message_text(cx: Context<'_>, flight: &AnyInFlight) -> String {
 }
 
 /// The label of a message with all its entries, and with a plain explanation unless the detailed level is on.
-fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
+fn message_label(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
     let catalog = cx.catalog;
     let message = &*flight.message;
     let MessageId(number) = message.id();
-    let shown = cx.lab.run.cache().diagram.messages.iter().find(|shown| shown.id == number);
+    let shown = cx.run.cache().diagram.messages.iter().find(|shown| shown.id == number);
     // A protocol of another crate may have no labels.
     let Some(label) = shown.map(|shown| &shown.label).filter(|label| catalog.has(&label.key)) else {
         let name_in_paper = message.kind().paper_name;
@@ -61,10 +62,10 @@ fn message_label(cx: Context<'_>, flight: &AnyInFlight) -> String {
 }
 
 /// Why a message cannot arrive.
-pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
+pub fn problem(cx: PaneContext<'_>, flight: &AnyInFlight) -> Option<UiText> {
     let from = flight.message.from();
     let to = flight.message.to();
-    let key = match cx.lab.run.facts().blockage(from, to) {
+    let key = match cx.run.facts().blockage(from, to) {
         _ if flight.held => "lab.delayed",
         Some(Blockage::Down) => "lab.receiver-down",
         Some(Blockage::Cut) => "lab.link-down",
@@ -75,17 +76,17 @@ pub fn problem(cx: Context<'_>, flight: &AnyInFlight) -> Option<UiText> {
 }
 
 /// Says which timer fires next, and when.
-pub(crate) fn timer_text(cx: Context<'_>, target: Target) -> String {
-    describe_timer(cx.lab, target).map_or_default(|text| cx.catalog.format(&text))
+pub(crate) fn timer_text(cx: PaneContext<'_>, target: Target) -> String {
+    describe_timer(cx.run, target).map_or_default(|text| cx.catalog.format(&text))
 }
 
-pub(crate) fn describe_timer(lab: &Lab, target: Target) -> Option<UiText> {
+pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
     let Target::Timer(node, index) = target else { return None };
-    let (timer, due) = lab.run.facts().node(node)?.timers.get(index)?;
-    let time = due.saturating_sub(lab.run.facts().time);
+    let (timer, due) = run.facts().node(node)?.timers.get(index)?;
+    let time = due.saturating_sub(run.facts().time);
     let key = match timer.is_heartbeat {
         // `→` does not wait for it, so its time would stand still.
-        true if lab.run.phases.idle_at == Some(lab.run.cache().moment) => "lab.idle-heartbeat",
+        true if run.phases.idle_at == Some(run.cache().moment) => "lab.idle-heartbeat",
         true => "lab.heartbeat",
         false => "lab.timer",
     };
@@ -93,19 +94,19 @@ pub(crate) fn describe_timer(lab: &Lab, target: Target) -> Option<UiText> {
 }
 
 /// What `space` does in an idle cluster. The text names the key unless `→` does the same.
-pub(crate) fn ready_text(cx: Context<'_>, event: &Event) -> String {
-    cx.catalog.format(&describe_ready(cx.lab, event))
+pub(crate) fn ready_text(cx: PaneContext<'_>, event: &Event) -> String {
+    cx.catalog.format(&describe_ready(cx.run, cx.selection, event))
 }
 
-pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
+pub(crate) fn describe_ready(run: &LabRun, selection: &Selection, event: &Event) -> UiText {
     let text = match event {
         Event::Request(_, command) => {
-            let key = if lab.run.opening_request(lab.selection.node).is_some() {
+            let key = if run.opening_request(selection.node).is_some() {
                 "lab.next-request"
             } else {
                 "lab.idle-request"
             };
-            UiText::plain(key).with("value", Tile::named_label(Some(command), &lab.run.facts().names))
+            UiText::plain(key).with("value", Tile::named_label(Some(command), &run.facts().names))
         }
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),
@@ -114,26 +115,25 @@ pub(crate) fn describe_ready(lab: &Lab, event: &Event) -> UiText {
 }
 
 /// The effect of the event that the user has selected, or of crashing the node just selected.
-pub fn preview(cx: Context<'_>) -> Option<String> {
-    let lab = cx.lab;
-    if lab.selection.previews_node && lab.run.facts().node(lab.selection.node)?.up {
+pub fn preview(cx: PaneContext<'_>) -> Option<String> {
+    let PaneContext { run, selection, panes, .. } = cx;
+    if selection.previews_node && run.facts().node(selection.node)?.up {
         return crash_preview(cx);
     }
 
-    let event = lab.run.event(lab.selection.event?)?;
-    if lab.panes.is_inspecting() && event.message().is_some() {
+    let event = run.event(selection.event?)?;
+    if panes.is_inspecting() && event.message().is_some() {
         // The inspector says the same.
         return None;
     }
-    let (step, after) = lab.run.preview(&event)?;
-    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx.for_pane()).into())]))
+    let (step, after) = run.preview(&event)?;
+    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx).into())]))
 }
 
 /// Whether a majority would remain after a crash of the selected node, if the protocol needs one.
-fn crash_preview(cx: Context<'_>) -> Option<String> {
-    let node = cx.lab.selection.node;
-    let (_, after) =
-        cx.lab.run.preview(&Event::Crash(node)).filter(|_| cx.lab.run.facts().decides_by_majority())?;
+fn crash_preview(cx: PaneContext<'_>) -> Option<String> {
+    let node = cx.selection.node;
+    let (_, after) = cx.run.preview(&Event::Crash(node)).filter(|_| cx.run.facts().decides_by_majority())?;
     let after = after.facts();
 
     // Separate acceptors are a majority even while no proposer is up.

@@ -130,7 +130,7 @@ impl Window {
     fn of(cx: Context<'_>, room: usize) -> Window {
         let lab = cx.lab;
         let current = lab.selection.current_event(&lab.run);
-        let pending = events::view::listed_events(lab);
+        let pending = events::view::listed_events(&lab.run, &lab.selection);
         // With nothing pending, show what `space` would do next.
         let idle_event = if pending.is_empty() { lab.run.ready_event(lab.selection.node) } else { None };
         let past = lab.row_count();
@@ -155,7 +155,7 @@ impl Window {
             && rows.len() < room
         {
             let mark = Mark::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
-            rows.push(Row::pending(mark, events::view::ready_text(cx, &event), lab.run.facts()));
+            rows.push(Row::pending(mark, events::view::ready_text(cx.for_pane(), &event), lab.run.facts()));
             targets.push(None);
         }
 
@@ -175,7 +175,11 @@ fn pending_row(cx: Context<'_>, target: Target) -> Row {
         return Row::in_flight(flight, cx.lab.run.facts(), cx.catalog);
     }
     let node = if let Target::Timer(node, _) = target { node } else { cx.lab.selection.node };
-    Row::pending(Mark::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.lab.run.facts())
+    Row::pending(
+        Mark::Node(node, NodeEvent::Timer),
+        events::view::timer_text(cx.for_pane(), target),
+        cx.lab.run.facts(),
+    )
 }
 
 /// Draws the headings, the visible rows, and the legend if there is room.
