@@ -10,6 +10,7 @@ use super::panes::timeline::tree;
 use super::panes::{Pane, Target, events};
 use super::{Lab, Notice};
 use crate::model::{NodeId, UiText};
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::tui::list::{step_clamped, step_wrapping};
 use crate::tui::widgets::hit_map::HitMap;
@@ -110,7 +111,9 @@ impl Lab {
     /// Selects the next or previous item in a pane, or scrolls it.
     pub fn move_selection(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
         match pane {
-            Pane::InFlight if self.panes.has_sequence() => self.move_in_sequence(by),
+            Pane::InFlight if self.panes.has_sequence() => {
+                self.sequence.move_selection(&mut self.selection, by, &self.run, &self.panes)
+            }
             Pane::InFlight => {
                 let requests = events::move_selection(&mut self.selection, by, &self.run, &self.panes);
                 self.carry_out(requests);
@@ -168,7 +171,7 @@ impl Lab {
             // A click may hit a message that was still moving in the picture, but has arrived.
             Target::Message(_) | Target::Timer(..) if !self.run.pending_events().contains(&target) => {}
             Target::Message(_) | Target::Timer(..) => {
-                self.select_step(None);
+                self.sequence.clear_selection();
                 self.selection.event = Some(target);
                 self.selection.node_selected_at = None;
                 self.selection.previews_node = false;
@@ -179,7 +182,9 @@ impl Lab {
                 self.carry_out(requests);
             }
             // A step is selected in the sequence diagram, but in the timeline the run goes there.
-            Target::Moment(moment) if pane == Pane::InFlight => self.select_step(Some(moment)),
+            Target::Moment(moment) if pane == Pane::InFlight => {
+                self.sequence.select_step(Some(moment), &mut self.selection, &self.run)
+            }
             Target::Moment(moment) => {
                 if moment != self.run.session().history().cursor() {
                     self.run_command(ScriptCommand::Goto(moment as u64));
@@ -206,5 +211,19 @@ impl Lab {
             earlier_hint.as_ref().is_some_and(|hint| hint.arguments.contains(&("node", node.into())));
         let was_asked_for = hint_named_node && earlier_hint != self.hint;
         self.selection.previews_node = !was_asked_for && !self.clock.playing;
+    }
+
+    /// The step that is selected in the sequence diagram.
+    pub fn selected_step(&self) -> Option<MomentId> {
+        self.sequence.selected_step(&self.run, &self.selection, &self.panes)
+    }
+
+    /// The step that is explained in the open pane, or else the selected one.
+    pub(crate) fn marked_step(&self) -> Option<MomentId> {
+        if self.panes.focus() == Pane::Explanation {
+            self.explanation.explained().moment
+        } else {
+            self.selected_step()
+        }
     }
 }

@@ -114,7 +114,7 @@ impl Lab {
     fn toggle_inspector(&mut self) {
         self.panes.show_inspector(!self.panes.is_inspecting());
         self.panes.show_sequence(false);
-        self.select_step(None);
+        self.sequence.clear_selection();
         self.focus(Pane::InFlight);
 
         // A node that was selected many steps ago is of less interest than the message that is due now.
@@ -130,5 +130,27 @@ impl Lab {
         {
             self.selection.event = Some(inspected);
         }
+    }
+
+    /// Switches between the sequence diagram and the map. If a pane covers the diagram, that closes instead.
+    pub fn toggle_sequence(&mut self) {
+        let is_covered = self.panes.side().is_some() || self.panes.focus() == Pane::Explanation;
+        self.panes.show_sequence(!self.panes.has_sequence() || is_covered);
+        self.sequence.clear_selection();
+        self.focus(Pane::InFlight);
+        self.update_sequence(None);
+    }
+
+    /// Whether the diagram is open, and no pane has taken the focus from it.
+    fn is_sequence_focused(&self) -> bool {
+        self.panes.has_sequence() && self.panes.focus() == Pane::InFlight && self.panes.side().is_none()
+    }
+
+    /// Clears the selected row, or closes the diagram if there is none.
+    fn close_sequence(&mut self) {
+        if self.selected_step().is_none() {
+            self.panes.show_sequence(false);
+        }
+        self.sequence.clear_selection();
     }
 }

@@ -4,6 +4,7 @@ use super::Lab;
 use super::panes::Pane;
 use super::picture::map;
 use super::run::narration::Arrival;
+use crate::i18n::Language;
 use crate::model::{Event, NodeId};
 use crate::sim::history::timeline::Timeline;
 
@@ -110,6 +111,13 @@ impl Lab {
         if (has_loss || (has_news && steps > 1)) && self.run.session().setup().recording.is_none() {
             let from = timeline.moment_id(before_phase).unwrap_or_default();
             self.refresh_after(Arrival::Phase { from, steps: steps as usize });
+        }
+    }
+
+    /// Updates the sequence diagram if it is open. `language` is `None` if it has not changed.
+    pub(super) fn update_sequence(&mut self, language: Option<Language>) {
+        if self.panes.has_sequence() {
+            self.sequence.update(self.marked_step(), language, &self.run);
         }
     }
 }

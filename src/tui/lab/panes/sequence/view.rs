@@ -9,15 +9,16 @@
 //! Each node has a vertical line, its *lane*, and a message is an arrow between two lanes.
 //! The second column marks the causes (∵) and the effects (∴) of the selected or explained step.
 
+use super::SequencePane;
 use crate::diagram::sequence::lanes::{Lanes, Symbol};
 use crate::diagram::sequence::{Mark, NodeEvent, Row};
 use crate::model::UiText;
 use crate::model::overview::Tone;
+use crate::sim::history::MomentId;
 use crate::sim::history::causality::{CausalOrder, causal_order};
 use crate::sim::history::timeline::Timeline;
-use crate::tui::lab::context::Context;
-use crate::tui::lab::panes::drawing::{record_click, record_pane, with_keys};
-use crate::tui::lab::panes::{Pane, Target, events, explanation};
+use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane, with_keys};
+use crate::tui::lab::panes::{Pane, Target, events};
 use crate::tui::widgets::frame::{SIDES, has_frames};
 use crate::tui::widgets::paint::{Painter, below, shortened};
 use crate::util::text_layout::{cut, width};
@@ -127,22 +128,22 @@ impl Scroll {
 
 impl Window {
     /// Scrolls to the selection or to the end of the run, and collects up to `room` rows.
-    fn of(cx: Context<'_>, room: usize) -> Window {
-        let lab = cx.lab;
-        let current = lab.selection.current_event(&lab.run);
-        let pending = events::view::listed_events(&lab.run, &lab.selection);
+    fn of(pane: &SequencePane, marked: Option<MomentId>, cx: PaneContext<'_>, room: usize) -> Window {
+        let PaneContext { run, selection, .. } = cx;
+        let current = selection.current_event(run);
+        let pending = events::view::listed_events(run, selection);
         // With nothing pending, show what `space` would do next.
-        let idle_event = if pending.is_empty() { lab.run.ready_event(lab.selection.node) } else { None };
-        let past = lab.row_count();
+        let idle_event = if pending.is_empty() { run.ready_event(selection.node) } else { None };
+        let past = pane.row_count();
         let pending_rows = pending.len() + usize::from(idle_event.is_some());
 
-        let chosen_row = lab.marked_step().and_then(|step| lab.row_of(step));
-        let chosen_event = pending.iter().position(|target| Some(*target) == lab.selection.event);
+        let chosen_row = marked.and_then(|step| pane.row_of(step, run));
+        let chosen_event = pending.iter().position(|target| Some(*target) == selection.event);
         let first = Scroll { past, pending: pending_rows, chosen_row, chosen_event }.first_visible(room);
 
         // The steps that have happened come first, and the pending events fill the rest.
-        let timeline = Timeline::of(lab.run.session().history());
-        let mut rows = lab.rows(first..first + room, cx.catalog);
+        let timeline = Timeline::of(run.session().history());
+        let mut rows = pane.rows(first..first + room, cx.catalog, run);
         let mut targets: Vec<_> =
             rows.iter().map(|row| timeline.moment_id(row.steps?.last).map(Target::Moment)).collect();
 
@@ -155,12 +156,12 @@ impl Window {
             && rows.len() < room
         {
             let mark = Mark::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
-            rows.push(Row::pending(mark, events::view::ready_text(cx.for_pane(), &event), lab.run.facts()));
+            rows.push(Row::pending(mark, events::view::ready_text(cx, &event), run.facts()));
             targets.push(None);
         }
 
         let selected = match chosen_row {
-            Some(row) => lab.step_of_row(row).map(Target::Moment),
+            Some(row) => pane.step_of_row(row, run).map(Target::Moment),
             None => current,
         };
         let hidden_below = past + pending_rows - first - rows.len();
@@ -169,21 +170,24 @@ impl Window {
 }
 
 /// The row of a message in flight or of a timer.
-fn pending_row(cx: Context<'_>, target: Target) -> Row {
-    let flight = if let Target::Message(id) = target { cx.lab.run.in_flight(id) } else { None };
+fn pending_row(cx: PaneContext<'_>, target: Target) -> Row {
+    let flight = if let Target::Message(id) = target { cx.run.in_flight(id) } else { None };
     if let Some(flight) = flight {
-        return Row::in_flight(flight, cx.lab.run.facts(), cx.catalog);
+        return Row::in_flight(flight, cx.run.facts(), cx.catalog);
     }
-    let node = if let Target::Timer(node, _) = target { node } else { cx.lab.selection.node };
-    Row::pending(
-        Mark::Node(node, NodeEvent::Timer),
-        events::view::timer_text(cx.for_pane(), target),
-        cx.lab.run.facts(),
-    )
+    let node = if let Target::Timer(node, _) = target { node } else { cx.selection.node };
+    Row::pending(Mark::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.run.facts())
 }
 
-/// Draws the headings, the visible rows, and the legend if there is room.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
+/// Draws the headings, the visible rows, and the legend if there is room. The causes and effects of the `marked` step
+/// get a sign.
+pub fn draw(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    pane: &SequencePane,
+    marked: Option<MomentId>,
+    cx: PaneContext<'_>,
+) {
     let theme = cx.theme;
     let area = if has_frames(painter.buffer.area) {
         painter.pane(area, cx.catalog.get("map.sequence-title"), &[])
@@ -196,13 +200,13 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     let (up, down) = theme.glyphs.scroll;
     let has_legend = area.height >= LEGEND_HEIGHT;
     let body = Rect { height: area.height.saturating_sub(1 + u16::from(has_legend)), ..below(area, 1) };
-    let window = Window::of(cx, body.height.into());
-    let columns = Columns::fit(area.width.into(), cx.lab.run.facts().nodes.len(), &window.rows);
+    let window = Window::of(pane, marked, cx, body.height.into());
+    let columns = Columns::fit(area.width.into(), cx.run.facts().nodes.len(), &window.rows);
     let heading_row =
         draw_hidden_count(painter, Rect { height: 1, ..area }, columns, up, window.hidden_above);
     draw_headings(painter, heading_row, columns, cx);
 
-    let marks = cause_marks(cx, &window.rows);
+    let marks = cause_marks(marked, cx, &window.rows);
     for (index, (row, line)) in window.rows.iter().zip(body.rows()).enumerate() {
         let target = window.targets[index];
         if target == window.selected {
@@ -244,8 +248,8 @@ fn draw_hidden_count(
 }
 
 /// Draws the headings of the columns, and the name of each node above its lane.
-fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Context<'_>) {
-    let Context { theme, catalog, .. } = cx;
+fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: PaneContext<'_>) {
+    let PaneContext { theme, catalog, .. } = cx;
 
     let step = catalog.get("sequence.step");
     put_heading(painter, area, (columns.first_lane - GAP).saturating_sub(width(step)), step, theme.dim);
@@ -254,11 +258,11 @@ fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Co
         put_heading(painter, area, result, catalog.get("sequence.result"), theme.dim);
     }
 
-    for node in &cx.lab.run.facts().nodes {
+    for node in &cx.run.facts().nodes {
         let is_last = node.id.index() + 1 == columns.lanes.count;
         let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.pitch - 1 };
         let name = cut(node.name(), room, "");
-        let style = if node.id == cx.lab.selection.node { theme.accent } else { theme.strong };
+        let style = if node.id == cx.selection.node { theme.accent } else { theme.strong };
         put_heading(painter, area, columns.first_lane + node.id.index() * columns.lanes.pitch, &name, style);
     }
 }
@@ -335,9 +339,9 @@ fn put_cell(painter: &mut Painter<'_>, line: Rect, columns: Range<usize>, text: 
 }
 
 /// For each row, the mark of a cause or an effect of the chosen step, or nothing.
-fn cause_marks(cx: Context<'_>, rows: &[Row]) -> Vec<&'static str> {
-    let timeline = Timeline::of(cx.lab.run.session().history());
-    let Some(chosen) = cx.lab.marked_step().and_then(|step| timeline.step_number_of(step)) else {
+fn cause_marks(marked: Option<MomentId>, cx: PaneContext<'_>, rows: &[Row]) -> Vec<&'static str> {
+    let timeline = Timeline::of(cx.run.session().history());
+    let Some(chosen) = marked.and_then(|step| timeline.step_number_of(step)) else {
         return vec![""; rows.len()];
     };
 
@@ -381,26 +385,23 @@ fn draw_legend(painter: &mut Painter<'_>, line: Rect, columns: Columns, rows: &[
 }
 
 /// The selected row in full, or `None` if no row is selected.
-pub fn selected_text(cx: Context<'_>) -> Option<String> {
-    let index = cx.lab.row_of(cx.lab.selected_step()?)?;
-    let row = cx.lab.rows(index..index + 1, cx.catalog).pop()?;
+pub fn selected_text(pane: &SequencePane, cx: PaneContext<'_>) -> Option<String> {
+    let index = pane.row_of(pane.selected_step(cx.run, cx.selection, cx.panes)?, cx.run)?;
+    let row = pane.rows(index..index + 1, cx.catalog, cx.run).pop()?;
     let key = if row.label.is_empty() { "sequence.selected-event" } else { "sequence.selected" };
     let text = UiText::plain(key).with("step", row.number());
     Some(cx.catalog.format(&text.with("label", row.label).with("text", row.result)))
 }
 
-/// Draws the selected row's text, and its keys if a line is left. Without a selection, explains the last step.
-pub fn draw_explanation(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Context<'_>) {
-    let Some(text) = selected_text(cx) else {
-        return explanation::view::draw(painter, area, omits_violation, cx.for_pane());
-    };
+/// Draws the selected row's text, and its keys if a line is left.
+pub fn draw_selected(painter: &mut Painter<'_>, area: Rect, text: &str, cx: PaneContext<'_>) {
     let theme = painter.theme;
-    let lines = shortened(&text, area.width.into(), area.height.into(), theme.glyphs.more);
+    let lines = shortened(text, area.width.into(), area.height.into(), theme.glyphs.more);
     for (line, row) in lines.iter().zip(area.rows()) {
         painter.write((row.x, row.y), line, row.width, theme.strong);
     }
 
-    if cx.lab.panes.focus() == Pane::InFlight
+    if cx.panes.focus() == Pane::InFlight
         && let Some(row) = area.rows().nth(lines.len())
     {
         let mut x = row.x;
