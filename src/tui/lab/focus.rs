@@ -6,8 +6,7 @@
 //! last frame says how far each pane can be scrolled.
 
 use super::panes::request::PaneRequest;
-use super::panes::timeline::tree;
-use super::panes::{Pane, Target, events};
+use super::panes::{Pane, Target, events, timeline};
 use super::{Lab, Notice};
 use crate::model::{NodeId, UiText};
 use crate::sim::history::MomentId;
@@ -26,6 +25,7 @@ impl Lab {
                 PaneRequest::ScrollTo(pane, offset) => self.scroll_to(pane, offset),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
+                PaneRequest::Run(command) => self.run_command(command),
                 PaneRequest::PlayInBranch { start, commands } => self.play_in_new_branch(start, &commands),
                 PaneRequest::PlayInNewRun { setup, commands } => self.play_in_new_run(setup, &commands),
                 PaneRequest::UpdateHint => self.update_hint(),
@@ -72,7 +72,7 @@ impl Lab {
     pub fn wheel(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
         let before = self.checkpoint();
         match pane {
-            Pane::Timeline => self.move_through_history(by),
+            Pane::Timeline => self.carry_out(timeline::move_through_history(by, &self.run)),
             // The logs are scrolled from their newest entry backward.
             Pane::Nodes => self.scroll(pane, -by, hit_map),
             Pane::Explanation | Pane::Guarantees | Pane::Clients | Pane::Printed => {
@@ -120,12 +120,7 @@ impl Lab {
             }
             Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
             Pane::Outlook => self.outlook.move_selection(by, &self.run),
-            Pane::Timeline => {
-                let history = self.run.session().history();
-                if let Some(index) = tree::neighbor(history, by) {
-                    self.switch_to_branch(index);
-                }
-            }
+            Pane::Timeline => self.carry_out(timeline::move_selection(by, &self.run)),
             Pane::Nodes => self.move_in_table(by, hit_map),
             Pane::Explanation
             | Pane::Inspector
@@ -190,7 +185,7 @@ impl Lab {
                     self.run_command(ScriptCommand::Goto(moment as u64));
                 }
             }
-            Target::Branch(index) => self.switch_to_branch(index),
+            Target::Branch(index) => self.carry_out([timeline::switch_to_branch(index, &self.run)]),
             Target::Related(index) => self.explanation.select(index),
             Target::Code(row) => self.algorithm.select(row),
             Target::Prospect(index) => self.outlook.select(index),

@@ -153,4 +153,11 @@ impl Lab {
         }
         self.sequence.clear_selection();
     }
+
+    pub fn toggle_timeline(&mut self) {
+        self.panes.show_timeline(!self.panes.has_timeline());
+        if self.panes.focus() == Pane::Timeline {
+            self.focus(Pane::InFlight);
+        }
+    }
 }

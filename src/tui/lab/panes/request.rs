@@ -18,10 +18,17 @@ pub enum PaneRequest {
     Notify(UiText),
     /// Say why something is impossible.
     Refuse(UiText),
+    Run(ScriptCommand),
     /// Record commands in a new branch from this step, so that the user can step through them.
-    PlayInBranch { start: MomentId, commands: Vec<ScriptCommand> },
+    PlayInBranch {
+        start: MomentId,
+        commands: Vec<ScriptCommand>,
+    },
     /// The same in a new run, which the commands of `setup` begin and bring to the current state.
-    PlayInNewRun { setup: Vec<ScriptCommand>, commands: Vec<ScriptCommand> },
+    PlayInNewRun {
+        setup: Vec<ScriptCommand>,
+        commands: Vec<ScriptCommand>,
+    },
     /// The pane has news that the hint may have to name.
     UpdateHint,
     /// Play the failing run that the verdicts have found.

@@ -9,15 +9,15 @@
 //! the start, and decides its column. A branch runs from its *fork* to its *tip*. A long run does not fit, so only the
 //! depths in a [`Window`] around the current step are drawn.
 
-use super::drawing::record_click;
+use super::drawing::{PaneContext, record_click};
+use super::request::PaneRequest;
 use super::{Pane, Target};
 use crate::model::Event;
 use crate::sim::history::MomentId;
 use crate::sim::history::timeline::Landmark;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::Lab;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::paint::{Painter, below};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
@@ -52,8 +52,8 @@ struct Grid {
 
 impl Grid {
     /// Divides the width among the names, the steps and the way back. The last column stays free.
-    fn fit(area: Rect, cx: Context<'_>) -> Grid {
-        let history = cx.lab.run.session().history();
+    fn fit(area: Rect, cx: PaneContext<'_>) -> Grid {
+        let history = cx.run.session().history();
         let longest_name = history.branches().iter().map(|branch| width(&branch.name)).max().unwrap_or(0);
         let name_width = longest_name.min(MAX_NAME_WIDTH).min(usize::from(area.width) / 4);
         let left = area.x + name_width as u16 + NAME_MARGINS;
@@ -76,35 +76,31 @@ impl Grid {
     }
 }
 
-impl Lab {
-    pub fn toggle_timeline(&mut self) {
-        self.panes.show_timeline(!self.panes.has_timeline());
-        if self.panes.focus() == Pane::Timeline {
-            self.focus(Pane::InFlight);
-        }
-    }
-
-    /// Moves one step back or forward through the known steps. It never creates new ones.
-    pub(crate) fn move_through_history(&mut self, by: isize) {
-        let history = self.run.session().history();
-        if by < 0 && history.cursor() > 0 {
-            self.run_command(ScriptCommand::Back(1));
-        } else if by > 0 && history.has_future() {
-            self.run_command(ScriptCommand::Forward(1));
-        }
-    }
-
-    pub(crate) fn switch_to_branch(&mut self, index: usize) {
-        self.run_command(ScriptCommand::SwitchBranch(
-            self.run.session().history().branches()[index].name.clone(),
-        ));
+/// Moves one step back or forward through the known steps. It never creates new ones.
+pub(crate) fn move_through_history(by: isize, run: &LabRun) -> Option<PaneRequest> {
+    let history = run.session().history();
+    if by < 0 && history.cursor() > 0 {
+        Some(PaneRequest::Run(ScriptCommand::Back(1)))
+    } else if by > 0 && history.has_future() {
+        Some(PaneRequest::Run(ScriptCommand::Forward(1)))
+    } else {
+        None
     }
 }
 
-/// Draws the branches that fit, and below them the other runs.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let Context { theme, lab, .. } = cx;
-    let current = lab.run.session().history().branch_index();
+/// Goes to the branch that is this many rows below the current one.
+pub(crate) fn move_selection(by: isize, run: &LabRun) -> Option<PaneRequest> {
+    tree::neighbor(run.session().history(), by).map(|index| switch_to_branch(index, run))
+}
+
+pub(crate) fn switch_to_branch(index: usize, run: &LabRun) -> PaneRequest {
+    PaneRequest::Run(ScriptCommand::SwitchBranch(run.session().history().branches()[index].name.clone()))
+}
+
+/// Draws the branches that fit, and below them the other runs. `is_closed_next` says that `esc` would close them.
+pub fn draw(painter: &mut Painter<'_>, area: Rect, is_closed_next: bool, cx: PaneContext<'_>) {
+    let PaneContext { theme, run, panes, .. } = cx;
+    let current = run.session().history().branch_index();
     let grid = Grid::fit(area, cx);
 
     // Other runs get the rows that the branches leave.
@@ -112,9 +108,9 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
     draw_other_runs(painter, below(area, room as u16), cx);
 
     let (up, down) = theme.glyphs.scroll;
-    let shown = tree::visible_rows(&grid.rows, current, lab.run.earlier_branch(), room);
+    let shown = tree::visible_rows(&grid.rows, current, run.earlier_branch(), room);
     for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
-        let is_selected = grid.rows[index].branch == current && lab.panes.focus() == Pane::Timeline;
+        let is_selected = grid.rows[index].branch == current && panes.focus() == Pane::Timeline;
         let has_hidden_above = position == 0 && index > 0;
         let has_hidden_below = position + 1 == room && index + 1 < grid.rows.len();
         let mark = if is_selected {
@@ -126,7 +122,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
         } else {
             " "
         };
-        draw_branch(painter, line, &grid, index, mark, cx);
+        draw_branch(painter, line, &grid, index, mark, is_closed_next, cx);
     }
 }
 
@@ -137,10 +133,11 @@ fn draw_branch(
     grid: &Grid,
     index: usize,
     mark: &str,
-    cx: Context<'_>,
+    is_closed_next: bool,
+    cx: PaneContext<'_>,
 ) {
-    let Context { theme, lab, .. } = cx;
-    let history = lab.run.session().history();
+    let PaneContext { theme, run, .. } = cx;
+    let history = run.session().history();
     let branch = grid.rows[index].branch;
 
     let name = cut(&history.branches()[branch].name, grid.name_width, theme.glyphs.more);
@@ -151,22 +148,22 @@ fn draw_branch(
     draw_steps(painter, line, grid, index, cx);
     let Some(way_back) = &grid.way_back else { return };
     let start = (grid.right + WAY_BACK_GAP, line.y);
-    if lab.run.earlier_branch() == Some(branch) {
+    if run.earlier_branch() == Some(branch) {
         painter.put(line, start, way_back, theme.dim);
-    } else if branch == history.branch_index() && lab.is_timeline_closed_next() {
+    } else if branch == history.branch_index() && is_closed_next {
         painter.put(line, start, cx.catalog.get("pane.close-timeline"), theme.dim);
     }
 }
 
 /// Says how to return to the branch that the user came from.
-fn way_back(cx: Context<'_>) -> Option<String> {
-    let branch = &cx.lab.run.session().history().branches()[cx.lab.run.earlier_branch()?];
+fn way_back(cx: PaneContext<'_>) -> Option<String> {
+    let branch = &cx.run.session().history().branches()[cx.run.earlier_branch()?];
     Some(cx.catalog.fill("pane.way-back", &[("name", branch.name.clone().into())]))
 }
 
 /// Draws a row for each of the session's other runs, the last one first. A click switches to it.
-fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    let runs: Vec<(String, usize)> = cx.lab.run.session().other_runs().collect();
+fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) {
+    let runs: Vec<(String, usize)> = cx.run.session().other_runs().collect();
     for ((name, steps), row) in runs.into_iter().rev().zip(area.rows()) {
         let values = [("name", name.clone().into()), ("count", steps.into())];
         painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), cx.theme.dim);
@@ -175,8 +172,8 @@ fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
 }
 
 /// Draws the steps of the branch in the grid's row with this index.
-fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, cx: Context<'_>) {
-    let Context { theme, lab, .. } = cx;
+fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, cx: PaneContext<'_>) {
+    let PaneContext { theme, run, .. } = cx;
     let row = &grid.rows[index];
     let window = grid.window;
 
@@ -193,11 +190,8 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
             painter.put(line, (column, line.y), theme.glyphs.fork, theme.dim);
             continue;
         }
-        let moment = if depth == 0 {
-            Some(0)
-        } else {
-            lab.run.session().history().moment_created_on(row.branch, depth)
-        };
+        let moment =
+            if depth == 0 { Some(0) } else { run.session().history().moment_created_on(row.branch, depth) };
         let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
         painter.put(line, (column, line.y), sign, style);
         if let Some(id) = moment {
@@ -218,9 +212,9 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
 }
 
 /// The mark for a step. Crashes, restarts, requests and timeouts show the letter of their key.
-fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
+fn moment_glyph(cx: PaneContext<'_>, id: MomentId) -> (&'static str, Style) {
     let theme = cx.theme;
-    let history = cx.lab.run.session().history();
+    let history = cx.run.session().history();
     let moment = history.moment(id);
     let has_violation = moment.is_some_and(|moment| !moment.summary.violated_guarantees.is_empty());
     let style = if has_violation { theme.bad } else { theme.strong };
@@ -245,9 +239,9 @@ fn moment_glyph(cx: Context<'_>, id: MomentId) -> (&'static str, Style) {
 }
 
 /// The symbol for a notable step.
-fn landmark(cx: Context<'_>, id: MomentId) -> Option<&'static str> {
+fn landmark(cx: PaneContext<'_>, id: MomentId) -> Option<&'static str> {
     let glyphs = cx.theme.glyphs;
-    let moment = cx.lab.run.session().history().moment(id)?;
+    let moment = cx.run.session().history().moment(id)?;
     Some(match moment.summary.changed_fields.landmark()? {
         Landmark::NewLeader => glyphs.leader,
         Landmark::Overwritten => glyphs.overwritten,

@@ -4,7 +4,7 @@
 //! such as the one for a new leader.
 
 use crate::model::UiText;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::frame::SIDES;
 use crate::tui::widgets::paint::{Painter, Wording};
 use crate::util::text_layout::{cut, width};
@@ -14,8 +14,8 @@ use ratatui::layout::Rect;
 const ROOMY_ROWS: u16 = 4;
 
 /// Draws the legend in the last row, unless the branches need it. Returns the room that is left for them.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) -> Rect {
-    let session = cx.lab.run.session();
+pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) -> Rect {
+    let session = cx.run.session();
     let rows = session.history().branches().len() + session.other_runs().count();
     let has_spare_row = usize::from(area.height) > rows;
     if !has_spare_row && area.height < ROOMY_ROWS {
@@ -32,7 +32,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) -> Rect {
 }
 
 /// Explains the marks.
-pub fn text(cx: Context<'_>, wording: Wording) -> String {
+pub fn text(cx: PaneContext<'_>, wording: Wording) -> String {
     let glyphs = cx.theme.glyphs;
     // Each mark is paired with the name of its placeholder in the text of the catalog.
     let signs = [
@@ -43,6 +43,6 @@ pub fn text(cx: Context<'_>, wording: Wording) -> String {
         ("here", glyphs.here),
     ];
     let values = signs.map(|(name, sign)| (name, String::from(sign).into())).into();
-    let key = if cx.lab.run.facts().has_leaders() { "pane.about-time" } else { "pane.about-time-leaderless" };
+    let key = if cx.run.facts().has_leaders() { "pane.about-time" } else { "pane.about-time-leaderless" };
     wording.format(&UiText::new(key, values), cx.catalog)
 }
