@@ -1,6 +1,8 @@
 //! Opens and closes the panes. They share the screen, so opening one may close another.
 
 use super::outcome::Closed;
+use super::panes::given_run::GIVEN;
+use super::panes::pages::{self, Page};
 use super::panes::{Pane, Target};
 use super::{Lab, Notice};
 
@@ -159,5 +161,30 @@ impl Lab {
         if self.panes.focus() == Pane::Timeline {
             self.focus(Pane::InFlight);
         }
+    }
+
+    pub(crate) fn show_run_to_given(&mut self) {
+        self.panes.set_printed(GIVEN);
+        self.panes.reset_scroll(Pane::Printed);
+        self.focus(Pane::Printed);
+    }
+
+    /// Opens the past leaders, if there are any, before the timeline opens, and closes them before it closes.
+    pub(crate) fn toggle_history_pages(&mut self) {
+        let has_had_leader = self.run.facts().clients.availability.leaderships().next().is_some();
+        if self.panes.has_timeline() {
+            if self.panes.side() == Some(Pane::Printed) {
+                self.focus(Pane::InFlight);
+            }
+        } else if let Some(name) = pages::history_pages(&self.run).next().filter(|_| has_had_leader) {
+            self.panes.set_printed(name);
+            self.focus(Pane::Printed);
+        }
+    }
+
+    /// The other pages of the open view, unless a search or the output of `show` covers it.
+    pub(super) fn other_pages(&self) -> Vec<Page> {
+        let is_covered = self.search.is_some() || matches!(self.notice, Some(Notice::Text(_)));
+        if is_covered { Vec::new() } else { pages::others(&self.run, &self.panes) }
     }
 }

@@ -24,6 +24,7 @@ use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
 use crate::tui::list::step_clamped;
 use crate::tui::widgets::hit_map::HitMap;
+use given_run::GIVEN;
 
 /// A part of the lab's screen that can have the focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -293,5 +294,10 @@ impl Panes {
             && self.side().is_none()
             && self.focus() != Pane::Explanation
             && !self.has_sequence()
+    }
+
+    /// Whether the pane with the script of the [`given_run`] is open.
+    pub(crate) fn shows_run_to_given(&self) -> bool {
+        self.side() == Some(Pane::Printed) && self.printed() == GIVEN
     }
 }

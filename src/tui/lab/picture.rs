@@ -8,4 +8,4 @@ pub(crate) mod marks;
 #[cfg(feature = "terminal")]
 pub(crate) mod slide;
 pub(crate) mod table;
-pub(crate) mod tracker;
+pub mod tracker;

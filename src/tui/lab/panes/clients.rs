@@ -3,10 +3,10 @@
 //! The *subject* of a request is its command, and the *outcome* is what its client knows. What is true stands beside
 //! the logs.
 
+use super::drawing::PaneContext;
 use crate::model::RequestStatus;
 use crate::model::overview::Tone;
 use crate::session::clients::attempts::AttemptRow;
-use crate::tui::lab::context::Context;
 use crate::tui::widgets::paint::TextRows;
 use ratatui::style::Style;
 use ratatui::text::Line;
@@ -14,7 +14,7 @@ use ratatui::text::Line;
 pub(crate) mod above_cards;
 
 /// What the client knows. An answer that is wrong, or names another value, does not look like a success.
-pub(crate) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style) {
+pub(crate) fn knowledge(request: &AttemptRow, cx: PaneContext<'_>) -> (String, Style) {
     let theme = cx.theme;
     let text = request.client_knowledge(cx.catalog);
     match request.attempt.status {
@@ -26,8 +26,8 @@ pub(crate) fn knowledge(request: &AttemptRow, cx: Context<'_>) -> (String, Style
 }
 
 /// The table of all requests, for the *Clients* view.
-pub fn table(cx: Context<'_>, rows: &mut TextRows) {
-    for line in cx.lab.run.session().client_table(cx.lab.run.facts(), rows.columns, cx.catalog) {
+pub fn table(cx: PaneContext<'_>, rows: &mut TextRows) {
+    for line in cx.run.session().client_table(cx.run.facts(), rows.columns, cx.catalog) {
         let style = if line.tone == Tone::Neutral { cx.theme.text } else { cx.theme.tone(line.tone) };
         rows.push(Line::styled(line.text, style));
     }

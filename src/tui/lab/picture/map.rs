@@ -98,7 +98,7 @@ pub(crate) fn draw_lanes(painter: &mut Painter<'_>, area: Rect, rows: LaneRows, 
         let cards: Vec<_> =
             drawn.card_areas.iter().map(|(node, card_area)| (*node, to_rect(*card_area))).collect();
         let row = Rect { height: 1, ..area };
-        above_cards::draw(painter, row, &cards, cx);
+        above_cards::draw(painter, row, &cards, cx.for_pane());
         painter.hit_map.client_row = Some(to_area(row));
     }
     let enter_delivers = !lab.has_open_pane() && !lab.panes.is_covered() && !lab.has_offer();

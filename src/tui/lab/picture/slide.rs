@@ -64,7 +64,7 @@ pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
 
     let heights = [Constraint::Length(1), Constraint::Fill(1), Constraint::Length(table_rows)];
     let [top, lanes, logs] = Layout::vertical(heights).spacing(1).areas(AREA);
-    tracker::draw(painter, top.inner(SIDES), cx);
+    tracker::draw(painter, top.inner(SIDES), cx.for_pane());
     let below_tracker = Rect { y: top.bottom(), ..top };
     painter.paragraph(below_tracker.inner(SIDES), &status::injected_bugs(cx, Wording::Full), cx.theme.warn);
     map::draw(painter, lanes, rows, cx);

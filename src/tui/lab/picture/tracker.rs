@@ -4,8 +4,9 @@
 use crate::model::overview::{RoundKind, RoundMessageFilter, RoundState, TrackedRound};
 use crate::model::{Activity, AnyEnvelope};
 use crate::protocol::classify::is_reply;
-use crate::tui::lab::Lab;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
+use crate::tui::lab::run::LabRun;
+use crate::tui::lab::selection::Selection;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::tracker;
 use ratatui::layout::Rect;
@@ -25,23 +26,30 @@ struct Relevance {
 }
 
 /// Draws a round on each row of the area, as far as there are any.
-pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-    tracker::draw_brief(painter, area, &cx.lab.tracked_rounds(area.height));
+pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) {
+    tracker::draw_brief(painter, area, &cx.tracker().rounds(area.height));
 }
 
-impl Lab {
+/// What decides which rounds are shown.
+#[derive(Clone, Copy, Debug)]
+pub struct Tracker<'a> {
+    pub run: &'a LabRun,
+    pub selection: &'a Selection,
+}
+
+impl<'a> Tracker<'a> {
     /// The number of rows that the tracker can fill, from 0 to 2.
-    pub fn tracker_rows(&self) -> u16 {
-        self.tracked_rounds(MAX_ROWS).len() as u16
+    pub fn rows(&self) -> u16 {
+        self.rounds(MAX_ROWS).len() as u16
     }
 
     /// The rounds for this many rows, in the order of their nodes, so that they do not change places.
-    pub fn tracked_rounds(&self, rows: u16) -> Vec<&TrackedRound> {
+    pub fn rounds(&self, rows: u16) -> Vec<&'a TrackedRound> {
         // Before anything has happened, the phases show what is to come. Later they would pass for a request.
         let is_shown = |round: &&TrackedRound| {
             round.state != RoundState::NotStarted || self.run.cache().requests.is_empty()
         };
-        let Some(tracked) = self.tracked_round().filter(is_shown) else { return Vec::new() };
+        let Some(tracked) = self.round().filter(is_shown) else { return Vec::new() };
 
         let rivals = self.rival_rounds(tracked);
         if rows < MAX_ROWS || rivals.len() < 2 {
@@ -56,7 +64,7 @@ impl Lab {
     }
 
     /// The latest round of each node that competes for a majority, the newest first.
-    fn rival_rounds(&self, tracked: &TrackedRound) -> Vec<&TrackedRound> {
+    fn rival_rounds(&self, tracked: &TrackedRound) -> Vec<&'a TrackedRound> {
         if !self.run.facts().decides_by_majority() {
             return Vec::new();
         }
@@ -82,7 +90,7 @@ impl Lab {
     }
 
     /// The most relevant round. Of equally relevant ones, it is the newest.
-    pub fn tracked_round(&self) -> Option<&TrackedRound> {
+    pub fn round(&self) -> Option<&'a TrackedRound> {
         let rounds: Vec<&TrackedRound> =
             self.run.cache().overview.rounds.iter().map(TrackedRound::round_to_show).collect();
         let current = (0..rounds.len()).filter(|index| !yields(rounds[*index], &rounds[index + 1..]));
@@ -92,7 +100,7 @@ impl Lab {
     fn relevance(&self, round: &TrackedRound) -> Relevance {
         let is_selected = round.owner == Some(self.selection.node);
         Relevance {
-            is_asked_for: is_selected && self.selection.has_just_selected_node(&self.run),
+            is_asked_for: is_selected && self.selection.has_just_selected_node(self.run),
             owns_message: self.run.explained_message().is_some_and(|message| belongs_to(message, round)),
             has_just_passed: round.has_just_passed_phase(),
             is_running: round.state == RoundState::Running,

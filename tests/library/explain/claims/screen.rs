@@ -207,7 +207,7 @@ impl Audit<'_> {
                 let is_shown = shown.as_ref().is_some_and(|(number, _)| {
                     *number == required
                         || clients::is_ahead_in_queue(*number, required, raw)
-                        || clients::is_tracked(*number, lab(&self.app).tracked_round(), raw)
+                        || clients::is_tracked(*number, lab(&self.app).tracker().round(), raw)
                 });
                 self.record(
                     "client shown",

@@ -53,9 +53,9 @@ fn every_phase_that_counts_replies_is_seen_with_full_slots() {
 #[test]
 fn selecting_a_node_shows_its_own_round() {
     let mut app = played("cluster paxos nodes=5", "→*2 5 c enter →*3 5");
-    assert_eq!(lab(&app).tracked_rounds(1)[0].owner, Some(node(5)));
+    assert_eq!(lab(&app).tracker().rounds(1)[0].owner, Some(node(5)));
     press(&mut app, "1");
-    assert_eq!(lab(&app).tracked_rounds(1)[0].owner, Some(node(1)));
+    assert_eq!(lab(&app).tracker().rounds(1)[0].owner, Some(node(1)));
 }
 
 #[test]
@@ -120,8 +120,8 @@ fn in_a_split_vote_the_tracker_follows_the_explanation() {
 
 /// The numbers of the nodes whose rounds get two rows.
 fn tracked(app: &App) -> Vec<u8> {
-    let rounds = lab(app).tracked_rounds(2);
-    assert_eq!(rounds.len(), usize::from(lab(app).tracker_rows()));
+    let rounds = lab(app).tracker().rounds(2);
+    assert_eq!(rounds.len(), usize::from(lab(app).tracker().rows()));
     rounds.iter().map(|round| round.owner.unwrap().number()).collect()
 }
 
@@ -198,7 +198,7 @@ fn an_entry_ends_with_the_leaders_mark_and_names_the_reply_where_that_fits() {
     assert!(tracker(&mut app).ends_with("awaits 2 acks ▸ Mark committed"));
     assert!(screen_prose(&mut app, WIDE).contains("awaits 2 acks ▸ Mark committed and reply"));
 
-    let phases: Vec<&str> = lab(&app).tracked_round().unwrap().phases.iter().map(|it| &*it.key).collect();
+    let phases: Vec<&str> = lab(&app).tracker().round().unwrap().phases.iter().map(|it| &*it.key).collect();
     assert_eq!(phases, ["tracker.append", "tracker.replicate", "tracker.commit", "tracker.reply"]);
 
     press(&mut app, "→");

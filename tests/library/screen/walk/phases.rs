@@ -124,7 +124,7 @@ fn without_a_proposer_the_hint_does_not_blame_the_majority() {
 fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
     for (keys, phase) in [("→ k", "tracker.prepare"), ("→ k space", "tracker.vote")] {
         let app = lab_of("two-phase-commit", &[], keys);
-        let round = lab(&app).tracked_round().unwrap();
+        let round = lab(&app).tracker().round().unwrap();
         assert_eq!(round.phases[round.current_phase].key, phase);
     }
 }

@@ -90,7 +90,7 @@ fn shows_working_proposers(frame: &Frame<'_>) -> Verdict {
         .iter()
         .filter(|node| matches!(node.status.activity, Activity::Campaigning | Activity::Leading));
     let working: NodeSet = working.map(|node| node.id).collect();
-    let shown: NodeSet = frame.lab.tracked_rounds(2).iter().filter_map(|round| round.owner).collect();
+    let shown: NodeSet = frame.lab.tracker().rounds(2).iter().filter_map(|round| round.owner).collect();
 
     let is_full = shown.len() == 2 && !shown.intersection(working).is_empty();
     (facts.profile.name == PAXOS && !working.is_empty())
@@ -145,7 +145,7 @@ fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
 /// Each round in the tracker, with its row.
 fn rows<'a>(frame: &Frame<'a>) -> impl Iterator<Item = (&'a TrackedRound, Rect)> + use<'a> {
     let area = frame.layout.tracker;
-    frame.lab.tracked_rounds(area.height).into_iter().zip(area.rows())
+    frame.lab.tracker().rounds(area.height).into_iter().zip(area.rows())
 }
 
 /// A candidate votes for itself. Every other vote is a reply, even if that is lost or its sender is down.

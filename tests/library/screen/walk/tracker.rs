@@ -53,7 +53,7 @@ const REQUESTS: [(&str, &str); 6] = [
 ];
 
 pub fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
-    frame.lab.tracked_rounds(frame.layout.tracker.height).into_iter().filter(|round| round.owner.is_some())
+    frame.lab.tracker().rounds(frame.layout.tracker.height).into_iter().filter(|round| round.owner.is_some())
 }
 
 fn all_rounds<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
@@ -321,7 +321,7 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
 /// has no answer either.
 fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     let facts = frame.lab.run.facts();
-    let round = frame.lab.tracked_round().filter(|round| is_open(round))?;
+    let round = frame.lab.tracker().round().filter(|round| is_open(round))?;
     let node = round.owner?;
     let is_waiting = |request: &Request| matches!(request.status, RequestStatus::Pending);
     let is_tracked = |request: &Request| {

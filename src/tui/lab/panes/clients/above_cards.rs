@@ -1,11 +1,11 @@
 //! Chooses the request that stands [above each card](crate::tui::widgets::clients).
 
 use super::knowledge;
-use crate::i18n::MessageCatalog;
 use crate::model::{Activity, NodeId, Request, RequestStatus, UiText};
 use crate::session::clients::attempts::AttemptRow;
-use crate::tui::lab::Lab;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
+use crate::tui::lab::picture::tracker::Tracker;
+use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::clients::{self, ShownClient};
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::Rect;
@@ -14,15 +14,15 @@ pub(in crate::tui::lab) fn draw(
     painter: &mut Painter<'_>,
     row: Rect,
     cards: &[(NodeId, Rect)],
-    cx: Context<'_>,
+    cx: PaneContext<'_>,
 ) {
     let mut shown = Vec::new();
     for &(node, card) in cards {
-        let Some(request) = request_at(node, cx.lab) else { continue };
+        let Some(request) = request_at(node, cx.tracker()) else { continue };
         let (outcome, outcome_style) = knowledge(request, cx);
         let short_outcome = Wording::Short.format(&request.client_knowledge_text(cx.catalog), cx.catalog);
 
-        let others = others_in_queue(request, cx.lab);
+        let others = others_in_queue(request, cx.run);
         let with_count = |text: String, wording: Wording| match others {
             0 => text,
             _ => wording
@@ -41,28 +41,24 @@ pub(in crate::tui::lab) fn draw(
 
 /// The request to show above a node. If the latest one is a write without news, it gives way to that of the tracker. Of
 /// several writes without an answer, the oldest stays in view.
-fn request_at(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let latest = latest_request(node, lab)?;
+pub(crate) fn request_at(node: NodeId, tracker: Tracker<'_>) -> Option<&AttemptRow> {
+    let run = tracker.run;
+    let latest = latest_request(node, run)?;
     if latest.is_read() {
         return Some(latest);
     }
-    let shown = if has_news(latest, lab) { latest } else { tracked_request(node, lab).unwrap_or(latest) };
+    let shown = if has_news(latest, run) { latest } else { tracked_request(node, tracker).unwrap_or(latest) };
 
-    let queue = queue_at(node, lab);
+    let queue = queue_at(node, run);
     if !queue.contains(&shown.number) {
         return Some(shown);
     }
-    lab.run
-        .cache()
-        .requests
-        .iter()
-        .find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
+    run.cache().requests.iter().find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
 }
 
 /// The numbers of the last requests to a node that wait together, or that have been left without a reply in one term.
-fn queue_at(node: NodeId, lab: &Lab) -> Vec<u64> {
-    let mut taken = lab
-        .run
+fn queue_at(node: NodeId, run: &LabRun) -> Vec<u64> {
+    let mut taken = run
         .facts()
         .clients
         .newest_first()
@@ -79,23 +75,23 @@ fn queue_at(node: NodeId, lab: &Lab) -> Vec<u64> {
 }
 
 /// The number of other requests that a shown one stands for.
-fn others_in_queue(shown: &AttemptRow, lab: &Lab) -> usize {
-    let queue = queue_at(shown.node(), lab);
+fn others_in_queue(shown: &AttemptRow, run: &LabRun) -> usize {
+    let queue = queue_at(shown.node(), run);
     if queue.contains(&shown.number) { queue.len() - 1 } else { 0 }
 }
 
 /// Whether a request has just been sent, or the last key has ended its wait.
-fn has_news(row: &AttemptRow, lab: &Lab) -> bool {
-    let earlier = lab.run.cache().facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
+fn has_news(row: &AttemptRow, run: &LabRun) -> bool {
+    let earlier = run.cache().facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
     let has_ended = !row.request.is_pending() && earlier.is_none_or(Request::is_pending);
-    row.attempt.sent_at.step == lab.run.facts().step || has_ended
+    row.attempt.sent_at.step == run.facts().step || has_ended
 }
 
 /// The request that a node's round in the tracker serves.
-fn tracked_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let round = lab.tracked_round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
+fn tracked_request(node: NodeId, tracker: Tracker<'_>) -> Option<&AttemptRow> {
+    let round = tracker.round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
     let ticket = round.ticket.filter(|_| round.owner == Some(node))?;
-    let mut taken = lab.run.cache().requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
+    let mut taken = tracker.run.cache().requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
     taken.rfind(|row| row.node() == node && row.request.ticket == ticket)
 }
 
@@ -105,9 +101,9 @@ fn is_rejected(row: &AttemptRow) -> bool {
 
 /// The latest request to a node. A rejection is shown only in its own step, so that it hides no waiting client. A client
 /// with an answer does not come back after that, and leaves a former leader when another node takes a request.
-fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
-    let facts = lab.run.facts();
-    let newest_first = || lab.run.cache().requests.iter().rev();
+fn latest_request(node: NodeId, run: &LabRun) -> Option<&AttemptRow> {
+    let facts = run.facts();
+    let newest_first = || run.cache().requests.iter().rev();
     let is_current =
         |request: &AttemptRow| !is_rejected(request) || request.attempt.sent_at.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;
@@ -125,11 +121,4 @@ fn latest_request(node: NodeId, lab: &Lab) -> Option<&AttemptRow> {
         }
     };
     is_present.then_some(request)
-}
-
-impl Lab {
-    /// The number of the request above a node's card, from 1, and what its client knows.
-    pub fn client_at(&self, node: NodeId, catalog: &MessageCatalog) -> Option<(u64, UiText)> {
-        request_at(node, self).map(|request| (request.number, request.client_knowledge_text(catalog)))
-    }
 }

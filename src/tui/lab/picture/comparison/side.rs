@@ -86,7 +86,7 @@ impl<'a> Side<'a> {
             let (known, style) = match request.attempt.status {
                 // Whether a reply can still come depends on the protocol, and the client cannot tell.
                 RequestStatus::Pending => (catalog.get("fate.waiting").into(), theme.dim),
-                _ => knowledge(request, cx),
+                _ => knowledge(request, cx.for_pane()),
             };
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
