@@ -4,7 +4,7 @@ use super::picture::{DiagramRenderer, Frames, PictureMarkup, alt_text, image};
 use crate::diagram::Visibility;
 use crate::diagram::board::ShownParts;
 use crate::i18n::Language;
-use crate::tui::lab::{Lab, picture::slide};
+use crate::tui::lab::{Lab, slide};
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -87,7 +87,7 @@ impl Lab {
     }
 
     pub(super) fn measure_lanes(&mut self) {
-        self.least_lane_rows = map::least_lane_rows(self);
+        self.least_lane_rows = map::least_lane_rows(&self.run, &self.panes);
     }
 
     pub(super) fn update_hint(&mut self) {

@@ -1,80 +1,16 @@
 //! The comparison of two runs, which replaces the lab's picture. The keys act on the user's run as always.
 
-use crate::catalog::Setup;
-use crate::model::{Diagnostic, Facts};
-use crate::session::compare::Variation;
-use crate::session::{OtherRun, Session};
-use crate::tui::home::{NODES, SEED};
-use crate::tui::lab::panes::Pane;
-use crate::tui::lab::{Lab, Notice};
+use crate::model::Facts;
 
 mod side;
 pub(crate) mod view;
-
-/// The user's cluster in a new comparison of the protocols.
-fn first_setup() -> Result<Setup, Diagnostic> {
-    Variation::main_setup_for_protocols(NODES, SEED).ok_or_else(|| Diagnostic::from_key("versus.impossible"))
-}
 
 /// Whether a run has neither violated a guarantee nor contradicted a client.
 pub(crate) fn is_safe(facts: &Facts) -> bool {
     facts.safety.violations.is_empty() && facts.clients.violation.is_none()
 }
 
-impl Lab {
-    /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
-    pub(crate) fn comparing_protocols() -> Result<Lab, Diagnostic> {
-        let mut lab = Lab::unrecorded(Session::new(first_setup()?)?);
-        lab.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
-        Ok(lab)
-    }
-
-    /// Shows another run beside this one, or with `None` stops doing so.
-    pub fn compare(&mut self, other: Option<OtherRun>) {
-        if let Some(OtherRun::SameFaults(variation)) = other {
-            let copies_timeouts = matches!(variation, Variation::Protocol | Variation::Bugs)
-                && self.run.facts().holds_elections();
-            let key = if copies_timeouts { "versus.opened-with-timeouts" } else { "versus.opened" };
-            self.notice = Some(Notice::Info(key.into()));
-        }
-        if let Err(error) = self.run.compare_with(other) {
-            return self.refuse(error);
-        }
-
-        self.follow_trails();
-        if self.run.compared_run().is_some() {
-            self.search = None;
-            self.panes.show_sequence(false);
-            self.panes.show_inspector(false);
-            self.focus(Pane::InFlight);
-        }
-    }
-
-    /// Begins a run of Raft, with Multi-Paxos beside it.
-    pub(crate) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
-        self.run.edit().begin_run(first_setup()?)?;
-        self.refresh();
-        self.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
-        Ok(())
-    }
-
-    /// Whether the picture shows two runs. A view of the user's run takes their place until it is closed.
-    pub(crate) fn shows_comparison(&self) -> bool {
-        self.run.compared_run().is_some()
-            && self.search.is_none()
-            && self.panes.side().is_none()
-            && matches!(self.panes.focus(), Pane::InFlight | Pane::Timeline)
-            && !self.panes.has_sequence()
-            && !self.panes.has_inspector()
-    }
-
-    /// Whether the titles of the two runs say who leads.
-    pub(crate) fn names_leaders_in_titles(&self) -> bool {
-        self.shows_comparison() && side::has_leader_in_title(self.run.facts())
-    }
-
-    /// Whether the other run is shown, and has violated a guarantee or contradicted a client.
-    pub(crate) fn shows_other_run_failing(&self) -> bool {
-        self.shows_comparison() && self.run.compared_run().is_some_and(|other| !is_safe(&other.facts))
-    }
+/// Whether the protocol has a log and a leader.
+pub(crate) fn has_leader_in_title(facts: &Facts) -> bool {
+    facts.decides_by_majority() && !facts.profile.liveness.is_single_decree
 }

@@ -37,7 +37,7 @@ pub(crate) fn since(
     }
 
     let (diagram, table) = (map_diagram(&facts), NodeTable::default());
-    let map = map::scene(&diagram, &table, None);
+    let map = map::scene(&diagram, &table);
     let scene = LaneScene { trail: &rows, facts: Some(&facts), ..LaneScene::new(&map) };
     let roles = distinct_roles(&overview::at(history, start).table, catalog);
     PhaseFigure { roles, ..figure::of(scene, ascii, catalog) }

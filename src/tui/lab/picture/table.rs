@@ -4,9 +4,9 @@
 
 use crate::diagram::map::row_card_areas;
 use crate::model::{NodeId, UiText};
-use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::TableRows;
-use crate::tui::lab::panes::drawing::{record_click, record_pane};
+use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane};
+use crate::tui::lab::panes::inspector::Inspector;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::hit_map::HitMap;
@@ -51,32 +51,32 @@ impl Cards {
 }
 
 /// The height of the table without its spare row. The least height does not depend on the run.
-pub(crate) fn rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
-    unfocused_rows(has_card_bodies && cx.lab.panes.focus() != Pane::Nodes, cx)
+pub(crate) fn rows(has_card_bodies: bool, cx: PaneContext<'_>) -> TableRows {
+    unfocused_rows(has_card_bodies && cx.panes.focus() != Pane::Nodes, cx)
 }
 
 /// The same while nothing is open, when a blank table is left out.
-pub(crate) fn resting_rows(screen: Rect, cx: Context<'_>) -> TableRows {
+pub(crate) fn resting_rows(screen: Rect, cx: PaneContext<'_>) -> TableRows {
     if is_blank(screen, cx) { TableRows::NONE } else { unfocused_rows(true, cx) }
 }
 
-fn unfocused_rows(has_card_bodies: bool, cx: Context<'_>) -> TableRows {
+fn unfocused_rows(has_card_bodies: bool, cx: PaneContext<'_>) -> TableRows {
     if has_ballots(cx) && has_card_bodies {
         return band_rows(cx);
     }
-    let rows = cx.lab.run.facts().nodes.len() as u16 + 1;
+    let rows = cx.run.facts().nodes.len() as u16 + 1;
     TableRows { least: rows, wanted: rows }
 }
 
 /// The bands want a place for each ballot.
-fn band_rows(cx: Context<'_>) -> TableRows {
+fn band_rows(cx: PaneContext<'_>) -> TableRows {
     // The titles need the room below the proposers, which is two fifths of the width in a textbook's cluster.
-    let config = &cx.lab.run.facts().config;
+    let config = &cx.run.facts().config;
     let has_room =
         config.has_separate_roles() && 5 * config.proposers().len() >= 2 * usize::from(config.nodes);
     let leaves_room = config.nodes <= MAX_NODES_BESIDE_TITLES;
 
-    let grid = &cx.lab.run.cache().overview.table.grid;
+    let grid = &cx.run.cache().overview.table.grid;
     let ballots = grid.len.min(MAX_BANDS) as u16;
     let (usual, for_all) = if has_room || leaves_room {
         // The row for an overlap is there from the choice on, so that the table does not shrink with each new ballot.
@@ -88,8 +88,8 @@ fn band_rows(cx: Context<'_>) -> TableRows {
 }
 
 /// Whether there is no entry or ballot yet, and nothing else that cards with bodies do not show.
-fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
-    let grid = &cx.lab.run.cache().overview.table.grid;
+fn is_blank(screen: Rect, cx: PaneContext<'_>) -> bool {
+    let grid = &cx.run.cache().overview.table.grid;
     let has_tiles = grid.columns.iter().any(|column| column.tiles.iter().any(Option::is_some));
     if has_tiles || grid.len > 0 || !grid.observations.is_empty() {
         return false;
@@ -101,26 +101,31 @@ fn is_blank(screen: Rect, cx: Context<'_>) -> bool {
 }
 
 /// Draws the table. A row more than it needs takes a lost write or a stale read.
-pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cards: &Cards, cx: Context<'_>) {
-    let lab = cx.lab;
-    let table = &lab.run.cache().overview.table;
-    let has_focus = lab.panes.focus() == Pane::Nodes;
+pub(crate) fn draw(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    cards: &Cards,
+    inspector: &Inspector,
+    cx: PaneContext<'_>,
+) {
+    let PaneContext { run, selection, panes, .. } = cx;
+    let table = &run.cache().overview.table;
+    let has_focus = panes.focus() == Pane::Nodes;
     let has_all_rows = usize::from(area.height) > table.rows.len();
-    let marks_selection = !lab.selection.is_hidden && (!cards.has_bodies || !has_all_rows);
+    let marks_selection = !selection.is_hidden && (!cards.has_bodies || !has_all_rows);
     let columns = state_columns(cards, painter.buffer.area, cx);
 
     let whole = TableView::new(table);
     let mut next_mark = UiText::plain(whole.next_mark_key.to_string());
-    lab.run.mode.put_in_known_terms(&mut next_mark);
+    run.mode.put_in_known_terms(&mut next_mark);
 
     let view = TableView {
         next_mark_key: &next_mark.key,
         columns: (!has_focus).then_some(&columns[..]),
-        nodes: (lab.panes.is_inspecting() && !has_all_rows)
-            .then(|| lab.inspector.inspection(&lab.run, &lab.selection).nodes()),
-        selected: marks_selection.then_some(lab.selection.node),
-        heading: has_focus.then_some(lab.panes.heading()),
-        ends_at_focus: lab.panes.scroll(Pane::Nodes) > 0,
+        nodes: (panes.is_inspecting() && !has_all_rows).then(|| inspector.inspection(run, selection).nodes()),
+        selected: marks_selection.then_some(selection.node),
+        heading: has_focus.then_some(panes.heading()),
+        ends_at_focus: panes.scroll(Pane::Nodes) > 0,
         shrinks: !has_focus,
         explains_itself: true,
         underlines: !cx.theme.has_backgrounds(),
@@ -149,28 +154,28 @@ pub(crate) fn acceptor_headings(
     area: Rect,
     screen: Rect,
     cards: &Cards,
-    cx: Context<'_>,
+    cx: PaneContext<'_>,
 ) -> Vec<(NodeId, Rect)> {
     let places = band_places(area, screen, cards, cx).filter(|places| places.is_below_cards);
     let mut columns = places.map_or_default(|places| places.cells);
-    columns.retain(|(node, _)| cx.lab.run.facts().config.acceptors().contains(*node));
+    columns.retain(|(node, _)| cx.run.facts().config.acceptors().contains(*node));
     columns
 }
 
 /// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
-pub(crate) fn has_last_line(cx: Context<'_>) -> bool {
-    let observations = &cx.lab.run.cache().overview.table.grid.observations;
+pub(crate) fn has_last_line(cx: PaneContext<'_>) -> bool {
+    let observations = &cx.run.cache().overview.table.grid.observations;
     !has_ballots(cx) || observations.iter().any(|observation| observation.nodes.is_empty())
 }
 
 /// Whether the protocol has ballots for a single value, and no log.
-fn has_ballots(cx: Context<'_>) -> bool {
-    cx.lab.run.facts().profile.liveness.is_single_decree
+fn has_ballots(cx: PaneContext<'_>) -> bool {
+    cx.run.facts().profile.liveness.is_single_decree
 }
 
 /// Where each node's reply goes, if the table is drawn as bands.
-fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Option<bands::Places> {
-    if !has_ballots(cx) || !cards.has_bodies || cx.lab.panes.focus() == Pane::Nodes {
+fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: PaneContext<'_>) -> Option<bands::Places> {
+    if !has_ballots(cx) || !cards.has_bodies || cx.panes.focus() == Pane::Nodes {
         return None;
     }
 
@@ -178,8 +183,8 @@ fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Opti
     let cells: Vec<(NodeId, Rect)> = if is_below_cards {
         cards.columns.clone()
     } else {
-        let card_areas = row_card_areas(to_area(area), cx.lab.run.facts().nodes.len(), 1);
-        cx.lab.run.facts().config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
+        let card_areas = row_card_areas(to_area(area), cx.run.facts().nodes.len(), 1);
+        cx.run.facts().config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
     };
     // Without a frame, a blank row keeps the bands apart from the words.
     let prefers_blank_rows = !has_frames(screen);
@@ -187,10 +192,10 @@ fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: Context<'_>) -> Opti
 }
 
 /// The ids of the state columns that say what no card does.
-fn state_columns(cards: &Cards, screen: Rect, cx: Context<'_>) -> Vec<&'static str> {
-    let all = cx.lab.run.cache().overview.table.columns.iter().map(|column| column.id);
+fn state_columns(cards: &Cards, screen: Rect, cx: PaneContext<'_>) -> Vec<&'static str> {
+    let all = cx.run.cache().overview.table.columns.iter().map(|column| column.id);
     // Where no majority decides on a log, the data itself is the point, and is on the cards.
-    let is_store_on_cards = !cx.lab.run.facts().decides_by_majority();
+    let is_store_on_cards = !cx.run.facts().decides_by_majority();
 
     let shown = all.filter(|id| match *id {
         "timeout" | "next" | "match" | "number" => false,
@@ -203,14 +208,14 @@ fn state_columns(cards: &Cards, screen: Rect, cx: Context<'_>) -> Vec<&'static s
 }
 
 /// A click on the table selects a node or a heading, or asks about a log entry.
-fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: Context<'_>) {
+fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: PaneContext<'_>) {
     for (node, area) in areas.rows {
         record_click(painter, area, Pane::InFlight, Some(Target::Node(node)));
     }
     for (index, area) in areas.headings {
         record_click(painter, area, Pane::Nodes, Some(Target::Heading(index)));
     }
-    if cx.lab.run.facts().profile.log_field.is_some() {
+    if cx.run.facts().profile.log_field.is_some() {
         for (node, index, area) in areas.tiles {
             record_click(painter, area, Pane::Nodes, Some(Target::Entry(node, index)));
         }

@@ -165,7 +165,7 @@ impl Lab {
         }
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
-        self.run.hold_lanes(HeldLanes::of(self, lost));
+        self.run.hold_lanes(HeldLanes::of(&self.run, &self.selection, lost));
         if !past.is_empty() {
             self.run.update_trail();
             self.measure_lanes();

@@ -1,5 +1,6 @@
 //! The words around each of two compared pictures: its title, its leader, and what became of its requests.
 
+use super::has_leader_in_title;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::NodeTable;
 use crate::model::{Activity, Facts, NodeSet, RequestStatus, UiText};
@@ -7,8 +8,8 @@ use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
 use crate::session::compare::text::{describe_bugs, describe_impossible};
 use crate::session::compare::{Variation, leader_of};
-use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::clients::knowledge;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::paint::Wording;
 use crate::util::text::join;
 use ratatui::text::{Line, Span};
@@ -30,18 +31,18 @@ pub(super) struct Side<'a> {
 
 impl<'a> Side<'a> {
     /// The user's run and the other one.
-    pub fn both(cx: Context<'a>) -> Option<[Side<'a>; 2]> {
-        let Context { catalog, lab, .. } = cx;
-        let (twin, other) = lab.run.session().twin().zip(lab.run.compared_run())?;
-        let history = lab.run.session().history();
+    pub fn both(cx: PaneContext<'a>) -> Option<[Side<'a>; 2]> {
+        let PaneContext { catalog, run, .. } = cx;
+        let (twin, other) = run.session().twin().zip(run.compared_run())?;
+        let history = run.session().history();
 
         let [title, other_title] = match other.kind {
             OtherRun::Branch(_) => twin.names(history, catalog),
             OtherRun::Bugs(_) | OtherRun::SameFaults(Variation::Bugs) => {
-                [&**lab.run.facts(), &other.facts].map(|facts| bugs_title(facts, catalog))
+                [&**run.facts(), &other.facts].map(|facts| bugs_title(facts, catalog))
             }
             OtherRun::Cluster(_) | OtherRun::SameFaults(_) => {
-                twin.titles(history, [lab.run.facts(), &other.facts], catalog)
+                twin.titles(history, [run.facts(), &other.facts], catalog)
             }
         };
         let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
@@ -53,17 +54,17 @@ impl<'a> Side<'a> {
             }
         });
         let has_other_protocol = other.kind == OtherRun::SameFaults(Variation::Protocol);
-        let retries = retry_remark(lab.run.facts(), catalog).filter(|_| has_other_protocol);
+        let retries = retry_remark(run.facts(), catalog).filter(|_| has_other_protocol);
         let reads =
-            read_remark(&lab.run.cache().requests, &other.requests, catalog).filter(|_| has_other_protocol);
+            read_remark(&run.cache().requests, &other.requests, catalog).filter(|_| has_other_protocol);
         Some([
             Side {
                 title,
-                state: state(lab.run.facts(), cx).unwrap_or_default(),
-                facts: lab.run.facts(),
-                table: &lab.run.cache().overview.table,
-                requests: &lab.run.cache().requests,
-                remark: idle_remark(lab.run.facts(), catalog).filter(|_| has_same_faults).or(retries),
+                state: state(run.facts(), cx).unwrap_or_default(),
+                facts: run.facts(),
+                table: &run.cache().overview.table,
+                requests: &run.cache().requests,
+                remark: idle_remark(run.facts(), catalog).filter(|_| has_same_faults).or(retries),
             },
             Side {
                 title: other_title,
@@ -77,8 +78,8 @@ impl<'a> Side<'a> {
     }
 
     /// The last requests, each with what its client knows and, if that fits, what is true.
-    pub fn request_lines(&self, count: usize, columns: usize, cx: Context<'_>) -> Vec<Line<'static>> {
-        let Context { theme, catalog, .. } = cx;
+    pub fn request_lines(&self, count: usize, columns: usize, cx: PaneContext<'_>) -> Vec<Line<'static>> {
+        let PaneContext { theme, catalog, .. } = cx;
         let mut lines = Vec::new();
         for request in &self.requests[self.requests.len().saturating_sub(count)..] {
             let values = [("text", request.request_label(catalog).into()), ("node", request.node().into())];
@@ -86,7 +87,7 @@ impl<'a> Side<'a> {
             let (known, style) = match request.attempt.status {
                 // Whether a reply can still come depends on the protocol, and the client cannot tell.
                 RequestStatus::Pending => (catalog.get("fate.waiting").into(), theme.dim),
-                _ => knowledge(request, cx.for_pane()),
+                _ => knowledge(request, cx),
             };
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
@@ -105,8 +106,8 @@ impl<'a> Side<'a> {
 }
 
 /// The latest violation or else who leads.
-fn state(facts: &Facts, cx: Context<'_>) -> Option<Span<'static>> {
-    let Context { theme, catalog, .. } = cx;
+fn state(facts: &Facts, cx: PaneContext<'_>) -> Option<Span<'static>> {
+    let PaneContext { theme, catalog, .. } = cx;
     if let Some(violation) = facts.safety.violations.last() {
         let name = catalog.format(&UiText::plain(format!("guarantee.{}.name", violation.guarantee)));
         return Some(Span::styled(format!("{} {name}", theme.glyphs.no), theme.bad));
@@ -133,13 +134,8 @@ fn state(facts: &Facts, cx: Context<'_>) -> Option<Span<'static>> {
     Some(Span::styled(join(parts.iter().map(|part| catalog.format(part)), &catalog.comma()), theme.strong))
 }
 
-/// Whether the protocol has a log and a leader.
-pub(super) fn has_leader_in_title(facts: &Facts) -> bool {
-    facts.decides_by_majority() && !facts.profile.liveness.is_single_decree
-}
-
-fn compares_option(cx: Context<'_>) -> bool {
-    let kind = cx.lab.run.compared_run().map(|other| &other.kind);
+fn compares_option(cx: PaneContext<'_>) -> bool {
+    let kind = cx.run.compared_run().map(|other| &other.kind);
     matches!(kind, Some(OtherRun::SameFaults(variation)) if *variation != Variation::Protocol)
 }
 
@@ -151,11 +147,11 @@ fn bugs_title(facts: &Facts, catalog: &MessageCatalog) -> String {
 }
 
 /// Says why a bug makes no difference here, or how to see its point.
-fn bug_remark(other: &Facts, cx: Context<'_>) -> Option<String> {
-    if cx.lab.run.session().twin()?.hides_timer_bug(cx.lab.run.session().history()) {
+fn bug_remark(other: &Facts, cx: PaneContext<'_>) -> Option<String> {
+    if cx.run.session().twin()?.hides_timer_bug(cx.run.session().history()) {
         return Some(cx.catalog.get("versus.timeouts-copied").into());
     }
-    (super::is_safe(other) && cx.lab.run.compared_bug().is_some())
+    (super::is_safe(other) && cx.run.compared_bug().is_some())
         .then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 

@@ -1,6 +1,6 @@
 //! The lab's picture without its words and its selection, for the slides of a script.
 
-use super::{map, table, tracker};
+use super::picture::{map, table, tracker};
 use crate::session::phase::PhasePlan;
 use crate::session::{CommandError, Session};
 use crate::sim::history::timeline::Timeline;
@@ -60,13 +60,13 @@ pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     let cx = Context { theme: painter.theme, catalog: painter.catalog, lab };
     let rows = LaneRows::USUAL.within(AREA, lab.run.facts().nodes.len());
     // The spare row takes a lost write.
-    let table_rows = table::rows(rows.cards > 1, cx).wanted + 1;
+    let table_rows = table::rows(rows.cards > 1, cx.for_pane()).wanted + 1;
 
     let heights = [Constraint::Length(1), Constraint::Fill(1), Constraint::Length(table_rows)];
     let [top, lanes, logs] = Layout::vertical(heights).spacing(1).areas(AREA);
     tracker::draw(painter, top.inner(SIDES), cx.for_pane());
     let below_tracker = Rect { y: top.bottom(), ..top };
     painter.paragraph(below_tracker.inner(SIDES), &status::injected_bugs(cx, Wording::Full), cx.theme.warn);
-    map::draw(painter, lanes, rows, cx);
+    map::draw(painter, lanes, rows, cx.lab.map_state(), cx.for_pane());
     view::draw_table(painter, logs, cx);
 }
