@@ -4,8 +4,11 @@
 //! one are *recorded*, and the hint says which of them will be replayed. During playback it says what the keys do.
 //! Otherwise it suggests one of the [`experiments`] or the next stop of the [`tour`], or it stays empty.
 
-use super::panes::{Pane, verdicts};
-use super::{Lab, Notice};
+use super::Notice;
+use super::panes::verdicts::{self, VerdictsPane};
+use super::panes::{Pane, Panes};
+use super::run::LabRun;
+use super::selection::Selection;
 use crate::model::{Datum, Event, Facts, UiText};
 use crate::tui::widgets::hit_map::HitMap;
 use experiments::{MESSAGE_KEYS_HINT, node_hint};
@@ -49,7 +52,24 @@ pub(super) fn pointless_beside(picture: &HitMap) -> impl Iterator<Item = &'stati
     picture.has_message_keys.then_some(MESSAGE_KEYS_HINT).into_iter().chain((!has_bars).then_some(TIMER_HINT))
 }
 
-impl Lab {
+/// Whether the next recorded step is something that the user did, and the cluster could continue without it.
+pub(crate) fn can_skip_recorded_action(run: &LabRun) -> bool {
+    let Some(next_event) = run.recorded_events().next() else { return false };
+    let is_user_action = replayed_action_key(next_event).is_some();
+    is_user_action && run.has_scheduled_event()
+}
+
+/// What the hints and the advice depend on.
+#[derive(Clone, Copy)]
+pub(super) struct Advisor<'a> {
+    pub run: &'a LabRun,
+    pub selection: &'a Selection,
+    pub panes: &'a Panes,
+    pub verdicts: &'a VerdictsPane,
+    pub is_playing: bool,
+}
+
+impl Advisor<'_> {
     /// Says that waiting would change nothing, and what to do instead.
     pub(crate) fn idle_advice(&self) -> Notice {
         if !self.run.shows_trace() {
@@ -98,7 +118,7 @@ impl Lab {
         if self.run.mode.task().is_some() || self.run.shows_trace() {
             return None;
         }
-        if self.clock.playing {
+        if self.is_playing {
             return Some(self.playing_hint());
         }
         if let Some(conclusion) = self.run.conclusion() {
@@ -107,8 +127,8 @@ impl Lab {
         if let Some(story) = self.run.story() {
             return Some(self.run.story_hint(story));
         }
-        if self.verdicts.failing_run(&self.run, &self.panes).is_some()
-            || (verdicts::are_shown(&self.run, &self.panes) && self.run.timer_bug_situation().is_some())
+        if self.verdicts.failing_run(self.run, self.panes).is_some()
+            || (verdicts::are_shown(self.run, self.panes) && self.run.timer_bug_situation().is_some())
         {
             return Some("hint.watch-failure".into());
         }
@@ -190,8 +210,8 @@ impl Lab {
     fn injection_hint(&self) -> Option<UiText> {
         let is_injection = matches!(self.run.session().history().last_step()?.event, Event::InjectBug(_));
         if !is_injection
-            || verdicts::are_shown(&self.run, &self.panes)
-            || verdicts::check_applicable(&self.run).is_err()
+            || verdicts::are_shown(self.run, self.panes)
+            || verdicts::check_applicable(self.run).is_err()
         {
             return None;
         }
@@ -205,14 +225,7 @@ impl Lab {
         }
         matches!(self.run.last_user_action(), Some(Event::InjectBug(_)))
             && !self.run.has_seen_bugs_fail()
-            && verdicts::check_applicable(&self.run).is_ok()
-    }
-
-    /// Whether the next recorded step is something that the user did, and the cluster could continue without it.
-    pub(crate) fn can_skip_recorded_action(&self) -> bool {
-        let Some(next_event) = self.run.recorded_events().next() else { return false };
-        let is_user_action = replayed_action_key(next_event).is_some();
-        is_user_action && self.run.has_scheduled_event()
+            && verdicts::check_applicable(self.run).is_ok()
     }
 
     /// Says which of the user's recorded actions `→` will replay, and how to do something else.
@@ -231,7 +244,7 @@ impl Lab {
                 "hint.stepped-back-later"
             } else if steps_ahead > 0 {
                 "hint.replay-later"
-            } else if self.can_skip_recorded_action() && self.panes.focus() == Pane::InFlight {
+            } else if can_skip_recorded_action(self.run) && self.panes.focus() == Pane::InFlight {
                 "hint.replay-or-skip"
             } else {
                 "hint.replay-next"

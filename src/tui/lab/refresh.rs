@@ -91,7 +91,7 @@ impl Lab {
     }
 
     pub(super) fn update_hint(&mut self) {
-        self.hint = self.suggestion();
+        self.hint = self.advisor().suggestion();
     }
 
     /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.

@@ -5,9 +5,9 @@
 //! A hint is a catalog key with arguments. Many have a second key with `select-` in its name, for when the user must
 //! first select the node that the hint is about.
 
+use super::Advisor;
 use crate::model::{Activity, Datum, Log, NodeFacts, NodeId, NodeSet, RecoveryStep, RequestStatus, UiText};
 use crate::protocol::classify;
-use crate::tui::lab::Lab;
 use crate::tui::lab::run::requests::serves;
 
 /// The number of requests that are searched for a waiting client.
@@ -32,7 +32,7 @@ fn extends(log: &Log, prefix: &Log) -> bool {
     log.last_index() > prefix.last_index() && log.common_prefix_len(prefix) == prefix.last_index()
 }
 
-impl Lab {
+impl Advisor<'_> {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
         let config = &self.run.facts().config;
@@ -48,7 +48,7 @@ impl Lab {
         };
 
         Some(
-            match self.run.facts().first_recovery_step_preferring(self.selection.restart_target(&self.run))? {
+            match self.run.facts().first_recovery_step_preferring(self.selection.restart_target(self.run))? {
                 RecoveryStep::Restart(node) if is_missing_proposer(node) => {
                     self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
                 }
@@ -101,7 +101,7 @@ impl Lab {
 
     /// Like [`action_hint`](Self::action_hint), for a restart. `r` may restart a node that is not selected.
     pub(super) fn restart_hint(&self, node: NodeId, key: &'static str, select_first: &'static str) -> UiText {
-        node_hint(if self.selection.restart_target(&self.run) == node { key } else { select_first }, node)
+        node_hint(if self.selection.restart_target(self.run) == node { key } else { select_first }, node)
     }
 
     /// What can be done while the cluster replaces its first leader.
