@@ -2,6 +2,7 @@
 
 use super::Lab;
 use super::panes::search::SearchTask;
+use super::panes::verdicts::update::Polled;
 use super::work_status::WorkStatus;
 use crate::util::background::LONG_SEARCH_SECONDS;
 use std::time::Duration;
@@ -36,14 +37,28 @@ impl Lab {
             poll = self.search.as_mut().map_or(WorkStatus::Idle, |task| task.poll(elapsed));
         }
         if poll == WorkStatus::Idle {
-            let (status, requests) = self.verdicts.poll(elapsed, &self.run, &self.panes);
-            self.carry_out(requests);
-            poll = status;
+            poll = self.poll_verdicts(elapsed);
         }
         if poll == WorkStatus::Idle {
             poll = self.outlook.poll(&self.run, &self.panes);
         }
         poll
+    }
+
+    fn poll_verdicts(&mut self, elapsed: Duration) -> WorkStatus {
+        match self.verdicts.poll(elapsed, &self.run, &self.panes) {
+            Polled::Idle => WorkStatus::Idle,
+            Polled::Impossible => WorkStatus::Finished,
+            Polled::Report { has_ended } => {
+                self.update_hint();
+                WorkStatus::after_turn(has_ended)
+            }
+            Polled::AwaitedAnswer => {
+                self.update_hint();
+                self.look_around(Lab::watch);
+                WorkStatus::Finished
+            }
+        }
     }
 
     /// Whether any background search has to be polled.

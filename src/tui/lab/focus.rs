@@ -28,8 +28,6 @@ impl Lab {
                 PaneRequest::Run(command) => self.run_command(command),
                 PaneRequest::PlayInBranch { start, commands } => self.play_in_new_branch(start, &commands),
                 PaneRequest::PlayInNewRun { setup, commands } => self.play_in_new_run(setup, &commands),
-                PaneRequest::UpdateHint => self.update_hint(),
-                PaneRequest::Watch => self.look_around(Lab::watch),
             }
         }
     }

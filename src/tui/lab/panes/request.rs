@@ -29,8 +29,4 @@ pub enum PaneRequest {
         setup: Vec<ScriptCommand>,
         commands: Vec<ScriptCommand>,
     },
-    /// The pane has news that the hint may have to name.
-    UpdateHint,
-    /// Play the failing run that the verdicts have found.
-    Watch,
 }

@@ -4,9 +4,7 @@ use super::{Verdicts, VerdictsPane, are_shown, current_subject};
 use crate::experiments::what_if::{Budget, WhatIf, WhatIfReport};
 use crate::model::UiText;
 use crate::tui::lab::panes::Panes;
-use crate::tui::lab::panes::request::PaneRequest;
 use crate::tui::lab::run::LabRun;
-use crate::tui::lab::work_status::WorkStatus;
 use crate::util::background::Background;
 use crate::util::threads::states_per_slice;
 use std::time::Duration;
@@ -16,6 +14,18 @@ const TIME_LIMIT: Duration = Duration::from_secs(30);
 /// The steps between two reports.
 const STEPS_PER_REPORT: u64 = 1_000;
 
+/// What a turn of the search has led to.
+pub(crate) enum Polled {
+    Idle,
+    /// The search could not start, and the report has the error.
+    Impossible,
+    Report {
+        has_ended: bool,
+    },
+    /// The report has what the user has been waiting for: a failing run, or the end of the search.
+    AwaitedAnswer,
+}
+
 impl VerdictsPane {
     /// Whether the search has to be started, polled or stopped.
     pub(crate) fn needs_poll(&self, run: &LabRun, panes: &Panes) -> bool {
@@ -24,20 +34,15 @@ impl VerdictsPane {
     }
 
     /// Starts, stops or polls the search, so that it is about the protocol that the open pane shows.
-    pub(crate) fn poll(
-        &mut self,
-        elapsed: Duration,
-        run: &LabRun,
-        panes: &Panes,
-    ) -> (WorkStatus, Vec<PaneRequest>) {
+    pub(crate) fn poll(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> Polled {
         if !self.needs_poll(run, panes) {
-            return (WorkStatus::Idle, Vec::new());
+            return Polled::Idle;
         }
         if self.current(run, panes).is_none() {
             // A search that nobody is waiting for is stopped. A finished one is kept for when its pane opens again.
             self.latest.take_if(|verdicts| verdicts.search.is_some());
             if !are_shown(run, panes) {
-                return (WorkStatus::Idle, Vec::new());
+                return Polled::Idle;
             }
             self.start(run);
         }
@@ -45,9 +50,9 @@ impl VerdictsPane {
     }
 
     /// Takes the newest report of the search, and stops the search once its time is up.
-    fn collect(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> (WorkStatus, Vec<PaneRequest>) {
-        let Some(verdicts) = &mut self.latest else { return (WorkStatus::Idle, Vec::new()) };
-        let Some(search) = &verdicts.search else { return (WorkStatus::Finished, Vec::new()) };
+    fn collect(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> Polled {
+        let Some(verdicts) = &mut self.latest else { return Polled::Idle };
+        let Some(search) = &verdicts.search else { return Polled::Impossible };
         let (report, is_over) = search.poll();
         verdicts.report = report;
         verdicts.elapsed += elapsed;
@@ -60,9 +65,9 @@ impl VerdictsPane {
         // The user may have asked to watch the failing run before there was one.
         let has_answer = has_ended || self.failing_run(run, panes).is_some();
         if has_answer && std::mem::take(&mut self.is_awaited) {
-            return (WorkStatus::Finished, vec![PaneRequest::UpdateHint, PaneRequest::Watch]);
+            return Polled::AwaitedAnswer;
         }
-        (WorkStatus::after_turn(has_ended), vec![PaneRequest::UpdateHint])
+        Polled::Report { has_ended }
     }
 
     /// Starts the search for the protocol as it is now. If that is impossible, the report has the error.
