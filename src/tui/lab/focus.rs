@@ -143,7 +143,7 @@ impl Lab {
     }
 
     fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
-        self.scroll_to(pane, self.panes.scrolled_by(pane, by, hit_map));
+        self.carry_out([PaneRequest::scroll(pane, by, &self.panes, hit_map)]);
     }
 
     fn scroll_to(&mut self, pane: Pane, offset: usize) {

@@ -1,10 +1,14 @@
 //! Plays a run that a search has found in a new branch of the history, so that the user can step through it.
 
+use super::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
+use super::panes::Pane;
+use super::story::keys::watch;
 use super::{Lab, Notice};
 use crate::model::UiText;
 use crate::session::{CommandError, FOUND_BRANCH};
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
+use crate::tui::action::LabCommand;
 
 impl Lab {
     /// Plays commands in a new branch from the step `start`, and returns to that step.
@@ -53,4 +57,18 @@ impl Lab {
         self.run.edit().run(ScriptCommand::Goto(start as u64))?;
         Ok(name)
     }
+}
+
+/// What `enter` does to play the run that a search, a verdict or the selected outcome leads to.
+pub(super) fn play_found(lab: &Lab) -> ActionResult {
+    if let Some(task) = &lab.search {
+        return allow_if(task.has_found(), LabCommand::PlayFound, "notice.no-prospect");
+    }
+    if lab.panes.focus() == Pane::Verdicts {
+        return watch(lab);
+    }
+
+    require_focus(&lab.panes, Pane::Outlook)?;
+    let play = unless_in_mission(&lab.run, LabCommand::PlayProspect)?;
+    allow_if(lab.outlook.has_run_to_outcome(&lab.run), play, "notice.no-prospect")
 }

@@ -22,9 +22,6 @@ pub mod verdicts;
 use crate::explain::pseudocode::LineId;
 use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
-use crate::tui::list::step_clamped;
-use crate::tui::widgets::hit_map::HitMap;
-use given_run::GIVEN;
 
 /// A part of the lab's screen that can have the focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -250,11 +247,6 @@ impl Panes {
         self.scrolled[pane as usize]
     }
 
-    /// The offset after scrolling a pane, as far as the last frame has shown to be possible.
-    pub(crate) fn scrolled_by(&self, pane: Pane, by: isize, hit_map: &HitMap) -> usize {
-        step_clamped(self.scroll(pane), by, hit_map.max_scroll(pane) + 1)
-    }
-
     pub(super) fn scroll_to(&mut self, pane: Pane, offset: usize) {
         self.scrolled[pane as usize] = offset;
     }
@@ -294,10 +286,5 @@ impl Panes {
             && self.side().is_none()
             && self.focus() != Pane::Explanation
             && !self.has_sequence()
-    }
-
-    /// Whether the pane with the script of the [`given_run`] is open.
-    pub(crate) fn shows_run_to_given(&self) -> bool {
-        self.side() == Some(Pane::Printed) && self.printed() == GIVEN
     }
 }

@@ -24,6 +24,7 @@ pub mod cache;
 pub(crate) mod captions;
 pub(super) mod compared;
 pub mod editor;
+pub(super) mod held_lanes;
 mod idle;
 pub(crate) mod narration;
 pub(crate) mod network;

@@ -13,7 +13,7 @@ use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::lab::keys::{LabAction, lesson_actions};
-use crate::tui::lab::panes::algorithm::AlgorithmCommand;
+use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
 use crate::tui::widgets::paint::{Painter, to_area};
 use crate::tui::widgets::touch::text::{self, button_label, is_key};
 use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind};

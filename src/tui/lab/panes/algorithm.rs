@@ -9,8 +9,10 @@ use crate::explain::pseudocode::{Line, LineId, Pseudocode, StepTrace};
 use crate::model::{Event, Facts, InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::run::LabRun;
+use command::AlgorithmCommand;
 use std::collections::BTreeMap;
 
+pub mod command;
 pub(crate) mod keys;
 pub(crate) mod update;
 pub(crate) mod view;
@@ -39,17 +41,6 @@ impl AlgorithmPane {
         let trace = run.explained_step().map(|step| code.trace(step, profile, config));
         Listing { pane: self, facts: run.facts(), code, trace: trace.unwrap_or_default() }
     }
-}
-
-/// What the user can do in the pane.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AlgorithmCommand {
-    /// Open the pane at a line that a bug can change.
-    NextChangeable,
-    /// Open or fold the handler with this index.
-    Toggle(usize),
-    /// Show or hide the lines that this cluster does not usually run.
-    Extensions,
 }
 
 /// The pseudocode as it is shown at the current step.

@@ -3,7 +3,6 @@
 use super::{Pane, Panes, Target};
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::picture::tracker::Tracker;
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::selection::Selection;
 use crate::tui::theme::Theme;
@@ -22,12 +21,6 @@ pub struct PaneContext<'a> {
     pub run: &'a LabRun,
     pub selection: &'a Selection,
     pub panes: &'a Panes,
-}
-
-impl<'a> PaneContext<'a> {
-    pub(crate) fn tracker(self) -> Tracker<'a> {
-        Tracker { run: self.run, selection: self.selection }
-    }
 }
 
 /// Splits a text into spans. A word in backticks is a key.

@@ -1,7 +1,6 @@
 //! The pane with the full explanation of an event or the answer to a question, and its links to other events.
 
 use crate::explain::step::StepDescription;
-use crate::explain::why::question::Question;
 use crate::explain::why::{CausalHistory, WhyAnswer};
 use crate::model::UiText;
 use crate::sim::Step;
@@ -10,6 +9,7 @@ use crate::sim::history::{History, MomentId};
 use crate::tui::lab::run::LabRun;
 use std::sync::Arc;
 
+pub mod command;
 pub(crate) mod keys;
 pub(crate) mod update;
 pub(crate) mod view;
@@ -118,16 +118,6 @@ fn evidence_links(steps: &[u64], past: &mut CausalHistory<'_>) -> Vec<Related> {
         });
     }
     links
-}
-
-/// What the user can do in the pane.
-#[derive(Clone, Debug, PartialEq)]
-pub enum ExplanationCommand {
-    /// Explain the step that is selected in the sequence diagram.
-    ExplainStep(MomentId),
-    Ask(Question),
-    /// Explain the event at the end of the selected link.
-    FollowLink,
 }
 
 /// The contents of the explanation pane, and the explanations visited before.

@@ -1,10 +1,16 @@
 //! The run that leads to a given state: `show given` opens its script in a pane, and `open given` opens the run itself.
 
 use super::drawing::PaneContext;
+use super::{Pane, Panes};
 use crate::tui::widgets::paint::TextRows;
 
 /// The name of the run in both commands.
 pub(crate) const GIVEN: &str = "given";
+
+/// Whether the pane with the script is open.
+pub(crate) fn is_open(panes: &Panes) -> bool {
+    panes.side() == Some(Pane::Printed) && panes.printed() == GIVEN
+}
 
 /// The comments of the script, which tell its story, and then the whole script.
 pub(crate) fn add_script(cx: PaneContext<'_>, rows: &mut TextRows) {

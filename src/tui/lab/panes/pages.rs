@@ -1,7 +1,7 @@
 //! The views that have several pages. The frame of such a view names the others, and `tab` turns to the next.
 
 use super::drawing::PaneContext;
-use super::{Pane, Panes, verdicts};
+use super::{Pane, Panes, given_run, verdicts};
 use crate::i18n::MessageCatalog;
 use crate::session::show::history_views;
 use crate::tui::action::{LabCommand, UiCommand};
@@ -35,7 +35,7 @@ pub(crate) fn others(run: &LabRun, panes: &Panes) -> Vec<Page> {
     };
 
     let mut pages: Vec<Page> = match panes.side() {
-        Some(Pane::Printed) if !panes.shows_run_to_given() => history_pages(run)
+        Some(Pane::Printed) if !given_run::is_open(panes) => history_pages(run)
             .map(|name| Page { title: format!("pane.{name}"), open: LabCommand::TogglePrintedView(name) })
             .collect(),
         Some(side) if GUARANTEES.contains(&side) => {

@@ -13,6 +13,7 @@ use crate::tui::lab::panes::drawing::{PaneContext, record_click};
 use crate::tui::lab::panes::{Pane, Panes, Target, events};
 use crate::tui::lab::playback::motion::Motion;
 use crate::tui::lab::run::LabRun;
+use crate::tui::lab::run::held_lanes::HeldLanes;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::story::BugStory;
 use crate::tui::widgets::lanes::{self, LaneAreas, LaneScene, NextEvent};
@@ -95,7 +96,7 @@ pub(crate) fn draw_lanes(
     let PaneContext { run, selection, panes, .. } = cx;
     let mut map = live_scene(state.motion, cx);
     let next = if let Some(held) = &run.cache().held_lanes {
-        map.messages = held.flights(state.motion, run);
+        map.messages = held_flights(held, state.motion, run);
         held.timer.clone()
     } else {
         let listed = events::view::listed_events(run, selection);
@@ -239,41 +240,26 @@ fn next_timer(listed: &[Target], run: &LabRun, selection: &Selection) -> Option<
     })
 }
 
-/// The rows of the lanes at the start of a transition. They stay until it ends, or each arrival would move the others.
-#[derive(Clone, Debug)]
-pub(crate) struct HeldLanes {
-    messages: Vec<ShownMessage>,
-    timer: Option<NextEvent>,
-    /// The messages that the transition drops.
-    lost: Vec<MessageId>,
+/// The rows of the lanes as they are now, for a transition that drops the `lost` messages.
+pub(crate) fn lanes_to_hold(run: &LabRun, selection: &Selection, lost: Vec<MessageId>) -> HeldLanes {
+    let listed = events::view::listed_events(run, selection);
+    let flights = run.cache().diagram.messages.iter().map(Flight::at_rest).collect();
+    let messages = in_listed_order(flights, &listed).iter().map(|flight| flight.message.clone()).collect();
+    HeldLanes { messages, timer: next_timer(&listed, run, selection), lost }
 }
 
-impl HeldLanes {
-    pub(crate) fn of(run: &LabRun, selection: &Selection, lost: Vec<MessageId>) -> HeldLanes {
-        let listed = events::view::listed_events(run, selection);
-        let flights = run.cache().diagram.messages.iter().map(Flight::at_rest).collect();
-        let messages =
-            in_listed_order(flights, &listed).iter().map(|flight| flight.message.clone()).collect();
-        HeldLanes { messages, timer: next_timer(&listed, run, selection), lost }
-    }
-
-    pub(crate) fn has(&self, id: MessageId) -> bool {
-        self.messages.iter().any(|message| MessageId(message.id) == id)
-    }
-
-    /// A message that is no longer in flight rests at the end of its arrow.
-    fn flights(&self, motion: Option<&Motion>, run: &LabRun) -> Vec<Flight<'_>> {
-        let flights = self.messages.iter().map(|message| {
-            let id = MessageId(message.id);
-            let has_ended = run.in_flight(id).is_none();
-            let progress = if has_ended { Some(1.0) } else { motion.and_then(|motion| motion.progress(id)) };
-            Flight {
-                message,
-                progress,
-                rival: rival_of(message, run),
-                is_lost: has_ended && self.lost.contains(&id),
-            }
-        });
-        flights.collect()
-    }
+/// A message that is no longer in flight rests at the end of its arrow.
+fn held_flights<'a>(held: &'a HeldLanes, motion: Option<&Motion>, run: &LabRun) -> Vec<Flight<'a>> {
+    let flights = held.messages.iter().map(|message| {
+        let id = MessageId(message.id);
+        let has_ended = run.in_flight(id).is_none();
+        let progress = if has_ended { Some(1.0) } else { motion.and_then(|motion| motion.progress(id)) };
+        Flight {
+            message,
+            progress,
+            rival: rival_of(message, run),
+            is_lost: has_ended && held.lost.contains(&id),
+        }
+    });
+    flights.collect()
 }

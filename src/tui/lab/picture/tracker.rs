@@ -27,7 +27,7 @@ struct Relevance {
 
 /// Draws a round on each row of the area, as far as there are any.
 pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) {
-    tracker::draw_brief(painter, area, &cx.tracker().rounds(area.height));
+    tracker::draw_brief(painter, area, &Tracker::of(cx).rounds(area.height));
 }
 
 /// What decides which rounds are shown.
@@ -38,6 +38,10 @@ pub struct Tracker<'a> {
 }
 
 impl<'a> Tracker<'a> {
+    pub(crate) fn of(cx: PaneContext<'a>) -> Tracker<'a> {
+        Tracker { run: cx.run, selection: cx.selection }
+    }
+
     /// The number of rows that the tracker can fill, from 0 to 2.
     pub fn rows(&self) -> u16 {
         self.rounds(MAX_ROWS).len() as u16

@@ -8,7 +8,7 @@ use super::motion::Motion;
 use crate::model::{Event, UiText};
 use crate::sim::history::MomentId;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::picture::map::HeldLanes;
+use crate::tui::lab::picture::map;
 use crate::tui::lab::run::cache::ShownStep;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::{Lab, Notice};
@@ -165,7 +165,7 @@ impl Lab {
         }
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
-        self.run.hold_lanes(HeldLanes::of(&self.run, &self.selection, lost));
+        self.run.hold_lanes(map::lanes_to_hold(&self.run, &self.selection, lost));
         if !past.is_empty() {
             self.run.update_trail();
             self.measure_lanes();

@@ -5,6 +5,7 @@
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
 use super::LabRun;
+use super::held_lanes::HeldLanes;
 use super::narration::{Arrival, Narration};
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::overview::{self, Before, RecentMessages};
@@ -17,7 +18,6 @@ use crate::session::Session;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::sim::history::MomentId;
 use crate::sim::history::bookmark::HistoryPosition;
-use crate::tui::lab::picture::map::HeldLanes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 

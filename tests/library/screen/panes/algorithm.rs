@@ -8,7 +8,7 @@ use synod::catalog::PROTOCOLS;
 use synod::explain::pseudocode::Pseudocode;
 use synod::i18n::Language;
 use synod::tui::lab::panes::Pane;
-use synod::tui::lab::panes::algorithm::AlgorithmCommand;
+use synod::tui::lab::panes::algorithm::command::AlgorithmCommand;
 use synod::tui::theme::{Depth, Theme, ThemeName};
 
 const NORMAL: (u16, u16) = (120, 36);

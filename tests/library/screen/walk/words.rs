@@ -11,7 +11,7 @@ use synod::explain::why::question::Part;
 use synod::model::{Datum, Event, NodeFacts, UiText};
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::lab::overlay::menu::Menu;
-use synod::tui::lab::panes::explanation::ExplanationCommand;
+use synod::tui::lab::panes::explanation::command::ExplanationCommand;
 use synod::util::text_layout::width;
 
 pub const RULES: &[Rule] = &[

@@ -6,7 +6,7 @@ use crate::model::{InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::panes::CodeRow;
-use crate::tui::lab::panes::algorithm::AlgorithmCommand;
+use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
 use crate::tui::lab::story::featured;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.

@@ -5,7 +5,7 @@ use crate::explain::why::question::{self, Focus, Question, Survey};
 use crate::model::UiText;
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
-use crate::tui::lab::panes::explanation::ExplanationCommand;
+use crate::tui::lab::panes::explanation::command::ExplanationCommand;
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {

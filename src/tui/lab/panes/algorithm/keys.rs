@@ -1,6 +1,7 @@
 //! What the keys of the algorithm pane do.
 
-use super::{AlgorithmCommand, AlgorithmPane};
+use super::AlgorithmPane;
+use super::command::AlgorithmCommand;
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use crate::tui::lab::panes::{Pane, Panes};

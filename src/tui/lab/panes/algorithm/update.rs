@@ -3,7 +3,8 @@
 //! The pseudocode has a *handler* for each kind of event, which can be folded. A line is *changeable* if one of the
 //! bugs that the user can inject would alter it. A [`LineId`] is the index of a handler with the index of a line in it.
 
-use super::{AlgorithmCommand, AlgorithmPane, Listing};
+use super::command::AlgorithmCommand;
+use super::{AlgorithmPane, Listing};
 use crate::explain::pseudocode::LineId;
 use crate::model::{Event, InjectedBug};
 use crate::tui::lab::panes::request::PaneRequest;

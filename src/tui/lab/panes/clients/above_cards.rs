@@ -18,7 +18,7 @@ pub(in crate::tui::lab) fn draw(
 ) {
     let mut shown = Vec::new();
     for &(node, card) in cards {
-        let Some(request) = request_at(node, cx.tracker()) else { continue };
+        let Some(request) = request_at(node, Tracker::of(cx)) else { continue };
         let (outcome, outcome_style) = knowledge(request, cx);
         let short_outcome = Wording::Short.format(&request.client_knowledge_text(cx.catalog), cx.catalog);
 

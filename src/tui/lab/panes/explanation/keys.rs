@@ -1,6 +1,7 @@
 //! What the keys of the explanation pane do.
 
-use super::{ExplanationCommand, ExplanationPane};
+use super::ExplanationPane;
+use super::command::ExplanationCommand;
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::{LabCommand, MenuKind};

@@ -3,7 +3,8 @@
 //! The pane is `Pane::Explanation`. It works like a browser. Each explanation that is opened pushes the one before it
 //! onto a stack, and `esc` returns to that one.
 
-use super::{Explained, ExplanationCommand, ExplanationPane};
+use super::command::ExplanationCommand;
+use super::{Explained, ExplanationPane};
 use crate::explain::why::question::Question;
 use crate::explain::why::{CausalHistory, StateLocation, Subject, WhyAnswer};
 use crate::model::{NodeId, UiText};
@@ -80,10 +81,7 @@ impl ExplanationPane {
         } else if by < 0 && panes.scroll(Pane::Explanation) == 0 {
             self.selected = None;
         } else {
-            return Some(PaneRequest::ScrollTo(
-                Pane::Explanation,
-                panes.scrolled_by(Pane::Explanation, by, hit_map),
-            ));
+            return Some(PaneRequest::scroll(Pane::Explanation, by, panes, hit_map));
         }
         None
     }
