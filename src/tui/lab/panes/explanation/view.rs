@@ -70,7 +70,6 @@ fn caption_lines(cx: PaneContext<'_>, columns: usize) -> Vec<Spans> {
 }
 
 /// Wraps the explanation. If it does not fit, the sent messages are left out, then its least important sentence, and
-
 /// then instead the messages that the trail lacks. If even the outcome would be cut off, its short form stands alone.
 fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
